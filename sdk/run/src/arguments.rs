@@ -8,10 +8,12 @@ use usher_client::{Error, ErrorKind, Options};
 
 use crate::failure::Failure;
 
+const DEFAULT_URL: &str = "http://127.0.0.1:4600";
+
 /// Run a command while holding a seat of a license
 ///
-/// The command starts when the seat is granted, and the seat is released when the command ends. With --root, every answer
-/// must be signed by the vendor, and the offline grace, borrowed seats and the permits of activations work.
+/// The command starts when the seat is granted, and the seat is released when the command ends. With --root or
+/// --product-file, every answer must be signed by the vendor, and the offline grace, borrowed seats and the permits of activations work.
 ///
 /// The exit code is that of the command, or 75 if it was stopped because the seat was lost. With --use or --wait, it is
 /// also 75 if the license is full. SIGTERM and SIGHUP are forwarded. The command finds the signed token in
@@ -20,22 +22,27 @@ use crate::failure::Failure;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
+  usher run --product-file studio.usher.json --license-key-file key -- ./render
   usher run --root vendor-root.json --license-key-file key -- ./render --frames 1-100
   usher run --root vendor-root.json --on-lost stop --stop-after 5m -- ./solver
   usher run --root vendor-root.json --use cores=16 --wait 10m -- ./solver
   usher run --root vendor-root.json --released 2027-01-31 -- ./studio
   usher run --root vendor-root.json --wait-children -- ./start-studio.sh")]
 pub struct Run {
-    /// The addresses of the license server, separated by commas
-    #[arg(long, env = "USHER_URL", value_name = "URL,…", value_parser = urls, default_value = "http://127.0.0.1:4600")]
+    /// The file of `usher product file`, with addresses, root and product. Variables then have the product's prefix
+    #[arg(long, value_name = "FILE", value_parser = not_empty, conflicts_with_all = ["root", "product"])]
+    product_file: Option<String>,
+
+    /// The addresses of the license server, separated by commas [default: http://127.0.0.1:4600] [env: USHER_URL]
+    #[arg(long, value_name = "URL,…", value_parser = urls)]
     url: Vec<String>,
 
     /// The vendor's root file, against which every answer is verified [default: nothing is verified]
     #[arg(long, value_name = "FILE", value_parser = not_empty)]
-    pub(crate) root: Option<String>,
+    root: Option<String>,
 
-    /// A file with the CA certificate to trust, in PEM format [default: the system's certificates]
-    #[arg(long, env = "USHER_CACERT", value_name = "FILE")]
+    /// A file with the CA certificate to trust, in PEM format [default: the system's certificates] [env: USHER_CACERT]
+    #[arg(long, value_name = "FILE")]
     cacert: Option<String>,
 
     /// The license key to acquire a seat with [env: USHER_LICENSE_KEY]
@@ -53,6 +60,10 @@ pub struct Run {
     /// The day on which the command was released; it starts only if the license's updates cover it [default: not checked]
     #[arg(long, value_name = "YYYY-MM-DD", value_parser = not_empty)]
     released: Option<String>,
+
+    /// Activate this computer for all of its accounts, as an installer does; it needs an administrator
+    #[arg(long)]
+    all_accounts: bool,
 
     /// The user's token, if the plan counts seats by user [env: USHER_JWT_TOKEN]
     #[arg(long, value_name = "TOKEN", conflicts_with = "jwt_token_file", value_parser = not_empty)]
@@ -118,6 +129,10 @@ impl Run {
         error.kind() == ErrorKind::LimitReached && (is_of_pool || self.wait.is_some() || !self.units.is_empty())
     }
 
+    pub(crate) const fn verifies(&self) -> bool {
+        self.root.is_some() || self.product_file.is_some()
+    }
+
     pub(crate) fn options(&self) -> Result<Options, Failure> {
         let mut options = self.options_without_use().map_err(Failure::Here)?;
         let named = options.set("use", &self.units.join(","));
@@ -135,8 +150,15 @@ impl Run {
             },
             None => Ok(given.cloned()),
         };
+        let has_url =
+            self.product_file.is_some() || std::env::var("USHER_URL").is_ok_and(|url| not_empty(&url).is_ok());
         let options = Options::new()
-            .url(self.url.join(","))
+            .url(if self.url.is_empty() && !has_url {
+                DEFAULT_URL.to_owned()
+            } else {
+                self.url.join(",")
+            })
+            .all_accounts(self.all_accounts)
             .app("usher run", usher_client::VERSION);
         let mut options = options
             .acquire_timeout(self.timeout)
@@ -158,6 +180,10 @@ impl Run {
                     self.jwt_token_file.as_ref(),
                 )?,
             ),
+            (
+                "product_file",
+                secret("--product-file", None, self.product_file.as_ref())?,
+            ),
             ("root", self.root.clone()),
             ("ca_file", self.cacert.clone()),
             ("product", self.product.clone()),
@@ -169,11 +195,7 @@ impl Run {
                 .map_or(Ok(()), |value| options.set(name, &value))
                 .map_err(|error| error.advice())?;
         }
-        Ok(if self.root.is_some() {
-            options
-        } else {
-            options.unverified()
-        })
+        Ok(if self.verifies() { options } else { options.unverified() })
     }
 }
 

@@ -47,7 +47,7 @@ impl Run {
             return Ok(code);
         }
         let (token, chain) = seat.token().unwrap_or_default();
-        if self.root.is_none() {
+        if !self.verifies() {
             notice::warn_of_missing_root(&token, &chain);
         }
         let mut command = Command::new(&self.command[0]);
@@ -55,6 +55,7 @@ impl Run {
         // To an SDK, this variable is a chosen fingerprint, which a permit for measured hardware does not match.
         if seat.activation().is_none() || self.hardware_id.is_some() {
             command.env("USHER_FINGERPRINT", seat.hardware_id());
+            command.env(seat.variable("USHER_FINGERPRINT"), seat.hardware_id());
         }
         let started = supervisor.start(&mut command);
         started.map_err(|error| Failure::Here(format!("{} cannot be run: {error}", self.command[0].display())))?;

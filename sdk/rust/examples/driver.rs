@@ -40,6 +40,7 @@ impl Driver {
                 self.seat = None;
                 self.seat = Some(self.options.start()?);
             }
+            ["refresh"] => self.seat().refresh()?,
             ["cancel"] => self.seat = None,
             ["release", time] => {
                 self.seat().release_within(seconds(time));
@@ -67,11 +68,10 @@ impl Driver {
             },
             ["covers", date] => json!({"covers": self.seat().covers(date)?}),
             ["machines"] => json!({"machines": listed(&self.options.machines()?)}),
-            ["deactivate"] => {
-                let is_deactivated = self.options.deactivate()?;
-                self.seat.iter().filter(|_| is_deactivated).for_each(Seat::release);
-                json!({"deactivated": is_deactivated})
-            }
+            ["deactivate"] => match self.seat.as_ref().filter(|seat| seat.state().is_entitled()) {
+                Some(seat) => json!({"deactivated": seat.deactivate()?}),
+                None => json!({"deactivated": self.options.deactivate()?}),
+            },
             ["borrow-request"] => json!({"request": self.options.borrowing()?.request()?}),
             ["borrow-import", path] => json!({"session": self.options.borrowing()?.import_file(path)?.session}),
             ["borrow-current"] => json!({"session": self.options.borrowing()?.current()?.map(|loan| loan.session)}),
@@ -105,6 +105,7 @@ fn state(seat: &Seat) -> Value {
         "reason": seat.reason().as_ref().map(described),
         "entitlements": seat.entitlements(),
         "units": seat.units(),
+        "warnings": seat.warnings(),
         "session": seat.session(),
         "hardware_id": seat.hardware_id(),
         "last_contact": since_1970(seat.last_contact()),
@@ -120,6 +121,11 @@ fn state(seat: &Seat) -> Value {
             "product": license.product,
             "plan": license.plan,
             "plan_name": license.plan_name,
+            "licensee": license.licensee,
+            "seats": license.seats,
+            "seats_in_use": license.seats_in_use,
+            "key_hint": license.key_hint,
+            "updates_until": license.updates_until,
         })),
     })
 }
@@ -128,6 +134,9 @@ fn described(error: &Error) -> Value {
     json!({
         "code": error.code(),
         "message": error.message(),
+        "action": error.action().to_string(),
+        "user_message": error.user_message(),
+        "date": error.date(),
         "retryable": error.is_retryable(),
         "limit": error.limit(),
         "in_use": error.in_use(),
@@ -149,10 +158,11 @@ fn listed(machines: &[Activation]) -> Value {
                      os,
                      activated_at,
                      last_seen_at,
+                     probably_this,
                      ..
                  }: &Activation| {
         let [activated_at, last_seen_at] = [*activated_at, *last_seen_at].map(since_1970);
-        json!({"id": id, "name": name, "os": os, "activated_at": activated_at, "last_seen_at": last_seen_at})
+        json!({"id": id, "name": name, "os": os, "activated_at": activated_at, "last_seen_at": last_seen_at, "probably_this": probably_this})
     };
     machines.iter().map(entry).collect()
 }

@@ -1,10 +1,11 @@
 //! A machine in the list of a license's activations.
 
-use std::time::SystemTime;
+use std::fmt;
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
 
-use crate::clock::{moment, parse_time};
+use crate::clock::{day, moment, parse_time};
 
 /// A machine on which the license is activated.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,13 +21,20 @@ pub struct Activation {
     pub activated_at: Option<SystemTime>,
     /// When it last contacted the server, to within a day.
     pub last_seen_at: Option<SystemTime>,
+    /// Whether it shares a part with this machine, which it probably was before a repair.
+    pub probably_this: bool,
 }
 
 impl Activation {
     /// The member `machines` of an answer or a problem.
     pub(crate) fn listed(answer: &Value) -> Vec<Self> {
         let read = |machine: &Value| {
-            let text = |name: &str| machine[name].as_str().map(str::to_owned);
+            let text = |name: &str| {
+                machine[name]
+                    .as_str()
+                    .filter(|text| !text.contains(char::is_control))
+                    .map(str::to_owned)
+            };
             let time = |name: &str| machine[name].as_str().and_then(parse_time).map(moment);
             Some(Self {
                 id: text("id")?,
@@ -34,6 +42,7 @@ impl Activation {
                 os: text("os"),
                 activated_at: time("activated_at"),
                 last_seen_at: time("last_seen_at"),
+                probably_this: machine["probably_this"] == true,
             })
         };
         answer["machines"]
@@ -42,5 +51,21 @@ impl Activation {
             .flatten()
             .filter_map(read)
             .collect()
+    }
+}
+
+/// A line for a list from which the user chooses.
+impl fmt::Display for Activation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name.as_deref().unwrap_or("Unnamed computer"))?;
+        self.os.iter().try_for_each(|os| write!(f, " ({os})"))?;
+        if let Some(seen) = self.last_seen_at.and_then(|seen| seen.duration_since(UNIX_EPOCH).ok()) {
+            write!(f, ", last used on {}", day(seen.as_secs_f64()))?;
+        }
+        f.write_str(if self.probably_this {
+            ", probably this computer"
+        } else {
+            ""
+        })
     }
 }

@@ -10,7 +10,7 @@ use trust::{
 };
 
 use crate::clock::{moment, seconds};
-use crate::error::{Error, is_web_address};
+use crate::error::{Error, ErrorAction, is_web_address};
 use crate::machine::Parts;
 
 /// The upper bits of `seq` are the cluster's epoch.
@@ -54,6 +54,10 @@ pub(crate) struct Display {
     pub(crate) license_expires_at: Option<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) units: BTreeMap<String, u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) licensee: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) key_hint: Option<String>,
     /// A token file does not store it.
     #[serde(skip)]
     pub(crate) renewal_url: Option<String>,
@@ -94,6 +98,8 @@ impl Display {
             seat_limit: answer["seats"]["limit"].as_i64(),
             seats_in_use: answer["seats"]["in_use"].as_i64(),
             license_expires_at: text(&answer["license"]["expires_at"]),
+            licensee: text(&answer["license"]["licensee"]),
+            key_hint: text(&answer["license"]["key_hint"]),
             renewal_url: text(&answer["renewal_url"]).filter(|page| is_web_address(page)),
         }
     }
@@ -133,15 +139,9 @@ impl Verifier {
         }
     }
 
-    /// The headers that say which answers this client accepts. Without a root it asks for no permit.
-    pub(crate) fn headers(&self) -> Vec<(&'static str, String)> {
-        let headers = |_| {
-            vec![
-                ("usher-protocol", "2".to_owned()),
-                ("usher-hardware", self.parts.header()),
-            ]
-        };
-        self.roots().map(headers).unwrap_or_default()
+    /// The header that says which answers this client accepts. Without a root it asks for no permit.
+    pub(crate) fn protocol_header(&self) -> Option<(&'static str, String)> {
+        self.roots().map(|_| ("usher-protocol", "2".to_owned()))
     }
 
     /// Verifies a token at the time `now`, as docs/reference/tokens.md describes.
@@ -174,6 +174,10 @@ pub(crate) fn explained(error: &VerifyError) -> Error {
         VerifyError::WrongProduct { expected, found } => {
             Error::signature(format!("The license is for the product {found}, not for {expected}."))
                 .with_remedy("Use a license key of this product.")
+                .for_user(
+                    "This license key is for another product. Enter the key of this application.",
+                    ErrorAction::EnterKey,
+                )
         }
         VerifyError::UnknownRoot { .. } => Error::signature("The answer is not signed under the vendor's root."),
         VerifyError::WrongHardware => {

@@ -11,13 +11,14 @@ use ureq_proto::http::Method;
 use crate::allowance::{Allowance, Signed};
 use crate::clock::{Clock, Reading, minute, moment};
 use crate::digest::{base32, base64url, hex, random, sha256};
-use crate::error::Error;
-use crate::files::{Codes, LoanFiles, PermitFiles, StoredPermit, latest_codes, product_prefix};
+use crate::error::{Error, ErrorAction};
+use crate::files::{Codes, LoanFiles, StoredPermit, latest_codes, product_prefix};
 use crate::identity::Identity;
 use crate::machine::Grade;
 use crate::net::Sending;
 use crate::options::Options;
 use crate::permit::{HeldPermit, Permit};
+use crate::product_file::Prefix;
 use crate::protocol::{HeldLoan, Mark, Token};
 use crate::settings::{Settings, shown};
 use crate::system;
@@ -71,19 +72,24 @@ impl Loan {
 pub struct Borrowing {
     identity: Identity,
     directory: std::path::PathBuf,
+    is_for_all_accounts: bool,
+    prefix: Prefix,
     clock: Clock,
 }
 
 impl Options {
     /// Opens this machine's loans. The options must be those with which the application acquires its seat.
     pub fn borrowing(&self) -> Result<Borrowing, Error> {
-        let settings = Settings::new(self);
-        Ok(Borrowing {
-            identity: Identity::require(&settings)?,
-            directory: settings.state_dir().ok_or_else(|| {
-                Error::configuration("This user has no directory to store a loan in. Set USHER_STATE_DIR.")
-            })?,
-            clock: settings.clock(),
+        self.with_settings(|settings| {
+            Ok(Borrowing {
+                identity: Identity::require(settings)?,
+                is_for_all_accounts: self.is_for_all_accounts,
+                prefix: settings.prefix.clone(),
+                directory: settings.state_dir().ok_or_else(|| {
+                    Error::configuration("This user has no directory to store a loan in. Set USHER_STATE_DIR.")
+                })?,
+                clock: settings.clock(),
+            })
         })
     }
 
@@ -91,7 +97,7 @@ impl Options {
     ///
     /// The code of a permit is entered in the portal instead.
     pub fn send_return_code(&self, code: &str) -> Result<bool, Error> {
-        let (mut transport, body) = (Settings::new(self).transport()?, json!({"return_code": code}));
+        let (mut transport, body) = (self.with_settings(Settings::transport)?, json!({"return_code": code}));
         let sending = Sending::new(
             Method::POST,
             "/api/v1/licenses/return",
@@ -114,9 +120,8 @@ impl Borrowing {
     /// The machine's request. It is not secret, and stays the same until it is used or returned.
     pub fn request(&self) -> Result<String, Error> {
         if self.identity.machine.fingerprint.grade == Grade::Ephemeral {
-            return Err(Error::configuration(
-                "This machine has no lasting ids. Give it a name with USHER_FINGERPRINT.",
-            ));
+            let message = "This machine has no lasting ids. Give it a name with USHER_FINGERPRINT.";
+            return Err(Error::configuration(self.prefix.renamed(message)));
         }
         self.identity.machine.remember();
         let files = self.files();
@@ -128,14 +133,20 @@ impl Borrowing {
         );
         files.set_codes(&codes)?;
         let verifier = &self.identity.verifier;
-        let facts = json!({
+        let mut facts = json!({
             "hardware_id": verifier.hardware_id,
             "hostname": shown(&system::host_name()),
             "return_hash": hash,
             "protocol": 2,
             "hardware": verifier.parts.header(),
-        })
-        .to_string();
+        });
+        if let Some(candidates) = verifier.parts.candidates() {
+            facts["candidates"] = candidates.into();
+        }
+        if self.is_for_all_accounts {
+            facts["all_accounts"] = true.into();
+        }
+        let facts = facts.to_string();
         Ok(format!(
             "borrow_{}",
             base64url([facts.as_bytes(), &sha256(&facts)[..4]].concat())
@@ -147,7 +158,9 @@ impl Borrowing {
         let (now, own) = (self.clock.now(), self.files());
         let (codes, answer) = (own.codes()?, read_answer(path.as_ref())?);
         if !answer["permit"].is_null() {
-            return self.import_permit(&answer, &now);
+            return self
+                .import_permit(&answer, &now)
+                .map_err(|error| self.prefix.in_error(error));
         }
         let allowance = self.verify_loan(answer, &now)?;
         let loan = Loan::of(&allowance);
@@ -285,7 +298,12 @@ impl Borrowing {
                 "Make a new request.",
             )?;
         }
-        let (permits, loans) = (PermitFiles::new(&self.directory, &self.identity.verifier), self.files());
+        let (permits, loans) = (self.identity.files.as_ref(), self.files());
+        let permits = permits.ok_or_else(|| Error::signature("A permit needs the vendor's root."))?;
+        let is_shared = permit.claims.is_for_all_accounts || self.is_for_all_accounts;
+        if is_shared {
+            permits.require_administrator()?;
+        }
         let (mut codes, stored) = (loans.codes()?, permits.find(&permit));
         if let Some(stored) = stored
             .as_ref()
@@ -307,7 +325,12 @@ impl Borrowing {
         let loan = Loan::of_permit(&permit);
         let mut held = HeldPermit::carried(permit, now);
         held.mark = held.mark.advanced(now);
-        permits.store(held, &self.identity.license, codes.requested.take()).1?;
+        permits
+            .store(held.clone(), &self.identity.license, codes.requested.take())
+            .1?;
+        if is_shared {
+            permits.share(&held, &self.identity.license)?;
+        }
         loans.set_codes(&codes)?;
         Ok(loan)
     }
@@ -338,11 +361,22 @@ impl Borrowing {
 
 fn read_answer(path: &Path) -> Result<Value, Error> {
     let text = pasted::read_file(path).map_err(|error| Error::configuration(format!("The token file {error}.")))?;
-    let answer = serde_json::from_str::<Value>(&pasted::document(&text))
-        .ok()
-        .filter(Value::is_object);
-    answer
-        .ok_or_else(|| Error::configuration("The token file is incomplete, or not the file of a loan. Copy it again."))
+    let text = pasted::document(&text);
+    // A mail may have wrapped and quoted the lines, and may have words around them.
+    let inner = text
+        .find('{')
+        .zip(text.rfind('}'))
+        .and_then(|(first, last)| text.get(first..=last));
+    let lines = inner.unwrap_or_default().lines();
+    let joined: String = lines
+        .map(|line| line.trim_start_matches(['>', ' ', '\t']).trim_end())
+        .collect();
+    let read = |text: &str| serde_json::from_str::<Value>(text).ok().filter(Value::is_object);
+    read(&text).or_else(|| read(&joined)).ok_or_else(|| {
+        let words = "This is not the file that answers the request, or it is incomplete. Copy it again.";
+        Error::configuration("The token file is incomplete, or not the file of a loan. Copy it again.")
+            .for_user(words, ErrorAction::Retry)
+    })
 }
 
 /// Fails unless a file that is valid between these times can be imported `now`.

@@ -100,3 +100,8 @@ pub(crate) fn minute(seconds: f64) -> String {
     let time = Timestamp::try_from(moment(seconds)).unwrap_or_default();
     time.strftime("%Y-%m-%d %H:%M UTC").to_string()
 }
+
+/// The day in UTC, such as `2027-01-31`.
+pub(crate) fn day(seconds: f64) -> String {
+    minute(seconds).chars().take(10).collect()
+}

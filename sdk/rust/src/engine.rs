@@ -5,176 +5,20 @@
 use std::collections::VecDeque;
 use std::net::TcpStream;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::sync::Arc;
 
-use crate::clock::Clock;
 use crate::error::Error;
 use crate::exchange::{Exchange, Reply};
-use crate::files::{PermitFile, SeatLoans, Store};
-use crate::permit::{HeldPermit, Keeper, NotStarted};
-use crate::protocol::{
-    Action, Call, Deleted, Ending, Kept, Phase, Protocol, Request, Standing, State, StateChange, Token,
-};
+use crate::files::SeatLoans;
+use crate::permit::{Held, HeldPermit, Keeper, NotStarted};
+use crate::progress::{Progress, Shared, StateFile};
+use crate::protocol::{Action, Call, Deleted, Ending, Kept, Phase, Protocol, State, StateChange};
+use crate::settings::KeySource;
 use crate::start::Start;
+use crate::warnings::warning;
 
 /// While another process owns the state file, this one tries to take it over this often.
 const TAKE_OVER_SECONDS: f64 = 2.0;
-
-/// Beyond this many events that nobody has pulled, the oldest is dropped.
-const EVENTS_MAX: usize = 64;
-
-/// What the thread and the application share.
-pub(crate) struct Shared {
-    pub(crate) clock: Clock,
-    progress: Mutex<Progress>,
-    changed: Condvar,
-    pub(crate) file: Mutex<StateFile>,
-}
-
-#[derive(Default)]
-pub(crate) struct Progress {
-    pub(crate) standing: Standing,
-    pub(crate) events: VecDeque<StateChange>,
-    /// The state of the last event.
-    pub(crate) announced: Option<State>,
-    /// The position in the queue, until it is pulled.
-    pub(crate) moved_to: Option<u32>,
-    /// The result of the acquire.
-    pub(crate) started: Option<Result<(), Error>>,
-    /// The seconds that the application waits for the release that it has requested.
-    pub(crate) release_within: Option<f64>,
-    /// Whether the release is sent or cancelled. It is decided once, even if both happen at the same moment.
-    pub(crate) is_release_sent: Option<bool>,
-    /// Whether the application has stopped waiting.
-    pub(crate) is_abandoned: bool,
-    /// The socket of a heartbeat, poll or check that is under way. A release shuts it down, and does not wait for it.
-    pub(crate) heartbeat: Option<TcpStream>,
-    /// The file of the seat's permit.
-    pub(crate) permit_file: Option<PermitFile>,
-    /// Whether a round of checks is under way, and whether a release waits for one.
-    pub(crate) is_checking: bool,
-    pub(crate) awaits_check: bool,
-    /// How the thread has ended.
-    pub(crate) ended: Option<Ending>,
-}
-
-impl Progress {
-    /// Whether the thread need not go on with a release. That of a cancelled acquire is still sent once.
-    const fn stops_releasing(&self) -> bool {
-        self.is_abandoned && self.is_release_sent.is_some()
-    }
-
-    /// Whether the state can no longer change.
-    pub(crate) const fn has_ended(&self) -> bool {
-        self.ended.is_some() || self.is_abandoned
-    }
-
-    /// Whether the thread may check its permit.
-    pub(crate) const fn may_check(&self) -> bool {
-        self.release_within.is_none() || (self.awaits_check && !self.is_abandoned)
-    }
-
-    pub(crate) fn announce(&mut self, change: Option<StateChange>) {
-        self.announced = change.as_ref().map(|change| change.state).or(self.announced);
-        self.events.extend(change);
-        self.events.drain(..self.events.len().saturating_sub(EVENTS_MAX));
-    }
-
-    /// Asked just before the first byte of a call is sent.
-    fn may_send(&mut self, request: &Request, socket: &TcpStream) -> bool {
-        match request {
-            Request::Acquire { .. } => true,
-            Request::Release { .. } => *self.is_release_sent.get_or_insert(true),
-            Request::Heartbeat { .. } | Request::Wait { .. } => {
-                self.heartbeat = socket.try_clone().ok();
-                self.release_within.is_none()
-            }
-        }
-    }
-}
-
-/// The state file, and what was last meant to be in it.
-pub(crate) struct StateFile {
-    pub(crate) store: Store,
-    instance: String,
-    last: Option<Token>,
-}
-
-impl Shared {
-    pub(crate) fn new(clock: Clock, store: Store, instance: String) -> Self {
-        let progress = Progress {
-            standing: Standing::of(Phase::Starting, None, None),
-            ..Progress::default()
-        };
-        Self {
-            clock,
-            progress: progress.into(),
-            changed: Condvar::new(),
-            file: StateFile {
-                store,
-                instance,
-                last: None,
-            }
-            .into(),
-        }
-    }
-
-    pub(crate) fn progress(&self) -> MutexGuard<'_, Progress> {
-        self.progress.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(crate) fn change(&self, change: impl FnOnce(&mut Progress)) {
-        change(&mut self.progress());
-        self.changed.notify_all();
-    }
-
-    pub(crate) fn wait_until(
-        &self,
-        timeout: Duration,
-        is_done: impl Fn(&Progress) -> bool,
-    ) -> MutexGuard<'_, Progress> {
-        let waited = self
-            .changed
-            .wait_timeout_while(self.progress(), timeout, |progress| !is_done(progress));
-        waited.unwrap_or_else(PoisonError::into_inner).0
-    }
-
-    fn file(&self) -> MutexGuard<'_, StateFile> {
-        self.file.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Deletes the token. Returns `false` if it is still there.
-    pub(crate) fn forget(&self, why: Deleted) -> bool {
-        let mut file = self.file();
-        if why == Deleted::Refused {
-            file.store.forget_without_lock();
-        }
-        let why = file.last.as_ref().map(|_| why);
-        file.store.forget(why)
-    }
-
-    /// Gives up the state file. If the server certainly still holds the seat, the token is stored again: closing the
-    /// application while offline must not end its grace.
-    pub(crate) fn close(&self, ending: Ending) {
-        // In one step, so that the other thread cannot delete the token in between.
-        let mut file = self.file();
-        if ending == Ending::Unsent {
-            file.store.reopen();
-            file.save_again(&self.clock);
-        }
-        file.store.close();
-    }
-}
-
-impl StateFile {
-    fn save_again(&mut self, clock: &Clock) {
-        if let Some(last) = &self.last {
-            let mark = last.mark.advanced(&clock.now()).covering(last.mark.unsaved);
-            self.store.save(&last.with_mark(mark), &self.instance);
-        }
-    }
-}
 
 pub(crate) struct Engine {
     pub(crate) protocol: Protocol,
@@ -183,13 +27,24 @@ pub(crate) struct Engine {
     pub(crate) start: Start,
     /// The permit with which an acquire was answered. It ends the protocol.
     pub(crate) granted: Option<HeldPermit>,
+    /// The last call of `refresh` before the round that is under way.
+    pub(crate) refreshing: Option<u64>,
+    /// Whether a floating seat is acquired in the place of a permit, whose standing the application keeps meanwhile.
+    pub(crate) is_moving: bool,
     pub(crate) shared: Arc<Shared>,
+}
+
+/// What follows a stage of the seat's life.
+enum Next {
+    End(Ending),
+    Session(Box<Kept>),
+    Permit(Box<Keeper>),
 }
 
 impl Engine {
     /// The thread. A panic is a bug of this crate: the seat then ends with its token, and the application goes on.
     pub(crate) fn run(self, kept: Kept) {
-        let shared = self.shared.clone();
+        let (shared, note) = (self.shared.clone(), self.start.note.clone());
         let ended = catch_unwind(AssertUnwindSafe(|| self.work(kept)));
         let has_panicked = ended.is_err();
         let (ending, failure) = match ended {
@@ -197,7 +52,7 @@ impl Engine {
                 ending,
                 Error::lost("SEAT_LOST", "The seat was released while it was being acquired."),
             ),
-            Ok(Err(failure)) => (Ending::Confirmed, failure),
+            Ok(Err(failure)) => (Ending::Confirmed, failure.with_note(note.as_deref())),
             Err(_) => (
                 Ending::Unknown,
                 Error::lost("SEAT_LOST", "The license client has failed."),
@@ -216,14 +71,41 @@ impl Engine {
 
     /// Returns how the seat has ended, or why the acquire has failed.
     fn work(mut self, kept: Kept) -> Result<Ending, Error> {
+        let mut next = Next::Session(kept.into());
         if let Some(stored) = self.start.permit.take() {
-            let mut keeper = Keeper::resumed(stored, &self.start, &self.exchange);
+            let mut keeper = Keeper::resumed(&stored, &self.start, &self.exchange);
             match keeper.start(&self.start, &mut self.exchange, &self.shared) {
-                Ok(()) => return Ok(self.hold(keeper)),
+                Ok(()) => next = Next::Permit(keeper.into()),
                 Err(NotStarted { may_acquire: true, .. }) if !self.start.license.key.is_empty() => {}
                 Err(NotStarted { error, .. }) => return Err(error),
             }
         }
+        loop {
+            next = match next {
+                Next::End(ending) => return Ok(ending),
+                Next::Session(kept) => self
+                    .hold_session(*kept)
+                    .inspect_err(|error| self.lose_if_moving(error))?,
+                Next::Permit(keeper) => self.hold_permit(*keeper),
+            };
+        }
+    }
+
+    fn lose_if_moving(&self, error: &Error) {
+        if self.is_moving {
+            self.shared.change(|progress| {
+                (progress.standing.phase, progress.standing.error) = (Phase::Over, Some(error.clone()));
+                let reason = Some(error.clone());
+                progress.announce(Some(StateChange {
+                    previous: State::Active,
+                    state: State::Lost,
+                    reason,
+                }));
+            });
+        }
+    }
+
+    fn hold_session(&mut self, kept: Kept) -> Result<Next, Error> {
         let clock = self.shared.clock.clone();
         let mut actions = VecDeque::from(self.protocol.start(&clock.now(), kept));
         loop {
@@ -240,32 +122,32 @@ impl Engine {
             };
             match (actions.pop_front(), wanted) {
                 (Some(Action::Failed(error)), _) => return self.failed(error),
-                (Some(Action::Released(ending)), _) => return self.finish(Ok(ending)),
+                (Some(Action::Released(ending)), _) => return self.finish(Ok(Next::End(ending))),
                 (None | Some(Action::Send(_)), _) if is_abandoned && phase == Phase::Releasing => {
-                    return Ok(Ending::Unknown);
+                    return Ok(Next::End(Ending::Unknown));
                 }
                 (None | Some(Action::Send(_)), Some(budget)) => {
                     actions = self.protocol.release(&clock.now(), budget).into();
                 }
                 (Some(action), _) => actions.extend(self.perform(action)),
-                (None, None) if phase == Phase::Over => return self.finish(Ok(Ending::Confirmed)),
+                (None, None) if phase == Phase::Over => return self.finish(Ok(Next::End(Ending::Confirmed))),
                 (None, None) => actions.extend(self.sleep()),
             }
         }
     }
 
     /// An acquire was answered with a permit.
-    fn activated(&mut self, held: HeldPermit) -> Result<Ending, Error> {
+    fn activated(&mut self, held: HeldPermit) -> Result<Next, Error> {
         let replayed = || Error::signature("The permit is not newer than the stored one: it was replayed.");
         if self.start.files.iter().any(|files| files.has_ended(&held.permit)) {
             return Err(replayed());
         }
         self.shared.file().store.forget(None);
+        let answer = held.clone();
         let (held, file) = match &self.start.files {
             Some(files) => {
                 let (stored, written) = files.store(held, &self.start.license, None);
-                let written =
-                    written.inspect_err(|error| log::warn!("{error} A start without a network will not work."));
+                let written = written.inspect_err(|error| warning!("{error} A start without a network will not work."));
                 (stored.held.clone(), written.is_ok().then_some(stored))
             }
             None => (held, None),
@@ -277,27 +159,61 @@ impl Engine {
                 return Err(replayed());
             }
         }
-        Ok(self.hold(Keeper::new(held, file, &self.start).after(self.protocol.announced(), &now)))
+        let is_shared = self.start.is_for_all_accounts && !answer.permit.claims.is_trial;
+        if let Some(files) = self.start.files.as_ref().filter(|_| is_shared) {
+            files.share(&answer, &self.start.license)?;
+        }
+        Ok(Next::Permit(
+            Keeper::new(held, file, &self.start)
+                .after(self.protocol.announced(), &now)
+                .into(),
+        ))
     }
 
     /// The first acquire has failed.
-    fn failed(&mut self, error: Error) -> Result<Ending, Error> {
+    fn failed(&mut self, error: Error) -> Result<Next, Error> {
+        if self.is_moving {
+            return Err(error);
+        }
+        if let Some(paid) = self.start.fallback.take() {
+            let mut keeper = Keeper::resumed(&paid, &self.start, &self.exchange);
+            let started = keeper.start(&self.start, &mut self.exchange, &self.shared);
+            return self.finish(started.map(|()| Next::Permit(keeper.into())).map_err(|not| not.error));
+        }
         if error.is_refusal() {
             return self.finish(Err(error));
         }
+        let is_mistyped = self.start.has_mistyped_key;
         let Some(spare) = self.start.spare.take() else {
-            return self.finish(Err(self.start.uncovered.clone().unwrap_or(error)));
+            let mistyped = (is_mistyped && self.start.source == KeySource::Given).then(|| {
+                Error::configuration(format!("The license key has a mistyped character. {}", error.message()))
+                    .mistyped_key()
+            });
+            return self.finish(Err(self.start.uncovered.clone().or(mistyped).unwrap_or(error)));
         };
+        let why = if is_mistyped {
+            "has a typing error"
+        } else {
+            "could not be checked, because no server answered"
+        };
+        warning!("The license key {why}. The earlier activation of this computer is used");
         // No server has confirmed the entered key.
         self.start.kept_key = None;
-        Ok(self.hold(Keeper::resumed(spare, &self.start, &self.exchange)))
+        Ok(Next::Permit(
+            Keeper::resumed(&spare, &self.start, &self.exchange).into(),
+        ))
     }
 
-    fn hold(&mut self, keeper: Keeper) -> Ending {
+    fn hold_permit(&mut self, keeper: Keeper) -> Next {
         if !keeper.is_trial() {
             self.keep_key();
         }
-        keeper.run(&mut self.exchange, &self.shared)
+        self.is_moving = keeper.run(&mut self.exchange, &self.shared) == Held::UntilFloating;
+        if !self.is_moving {
+            return Next::End(Ending::Confirmed);
+        }
+        self.shared.file().store.open_again();
+        Next::Session(Box::default())
     }
 
     fn keep_key(&mut self) {
@@ -314,13 +230,19 @@ impl Engine {
     /// Shows the protocol's standing to the application, together with another change.
     fn publish(&self, change: impl FnOnce(&mut Progress)) {
         self.shared.change(|progress| {
-            progress.standing = self.protocol.standing().clone();
+            if !self.is_moving {
+                progress.standing = self.protocol.standing().clone();
+            }
             change(progress);
         });
     }
 
     fn sleep(&mut self) -> Vec<Action> {
-        self.publish(|_| ());
+        let (refreshed, now) = (self.refreshing.take(), self.shared.clock.now());
+        self.publish(|progress| {
+            progress.announce_terms(&now);
+            progress.refreshes.answer(refreshed, progress.standing.failure());
+        });
         let (shared, is_releasing) = (&self.shared, self.protocol.standing().phase == Phase::Releasing);
         let is_shared = shared.file().store.is_shared();
         let due = self.protocol.wake_in(&shared.clock.now()).unwrap_or(f64::INFINITY);
@@ -338,8 +260,16 @@ impl Engine {
                 progress.release_within.is_some()
             }
         };
-        if is_wanted(&shared.wait_until(slice, is_wanted)) {
+        let progress = shared.wait_until(slice, |progress| {
+            is_wanted(progress) || progress.refreshes.wanted().is_some()
+        });
+        if is_wanted(&progress) {
             return Vec::new();
+        }
+        self.refreshing = progress.refreshes.wanted();
+        drop(progress);
+        if self.refreshing.is_some() {
+            self.protocol.hurry(&shared.clock.now());
         }
         if is_shared {
             shared.file().save_again(&shared.clock);
@@ -390,6 +320,7 @@ impl Engine {
                 self.publish(|progress| progress.moved_to = Some(position));
             }
             Action::Started => {
+                self.is_moving = false;
                 self.keep_key();
                 self.publish(|progress| progress.started = Some(Ok(())));
             }

@@ -15,7 +15,7 @@ use crate::allowance::{Allowance, Signed, Verifier};
 use crate::clock::Clock;
 use crate::error::{Error, ErrorKind};
 use crate::net::{Response, Sending, Transport};
-use crate::permit::Permit;
+use crate::permit::{Permit, new_nonce};
 use crate::protocol::{Call, Missed, Outcome, Queued, Request};
 use crate::usage::{self, Use};
 use crate::user_token::{Secret, UserToken};
@@ -118,8 +118,12 @@ impl Exchange {
             ),
         };
         let timeout = Duration::try_from_secs_f64(call.timeout).unwrap_or_default();
-        let mut headers = self.verifier.headers();
+        let (mut headers, nonce) = (Vec::from_iter(self.verifier.protocol_header()), new_nonce());
         if call.is_acquire() {
+            if self.verifier.roots().is_some() {
+                headers.extend(self.verifier.parts.headers());
+                headers.push(("usher-nonce", nonce.clone()));
+            }
             headers.extend_from_slice(&self.headers);
         }
         headers.extend(call.may_wait().then(|| ("usher-wait", "true".to_owned())));
@@ -147,7 +151,7 @@ impl Exchange {
                 ))
             }
             (Request::Acquire { .. }, _) if is_success && !response.json["permit"].is_null() => {
-                self.permitted(call, &response)
+                self.permitted(call, &response, &nonce)
             }
             (Request::Acquire { .. } | Request::Heartbeat { .. }, _) if is_success => {
                 self.granted(call, &response).map(Reply::Session)
@@ -177,11 +181,12 @@ impl Exchange {
         body
     }
 
-    fn permitted(&self, call: &Call, response: &Response) -> Result<Reply, Missed> {
-        let permit = Permit::from_answer(&response.json, &self.verifier, self.clock.now().wall).map_err(|error| {
-            let message = format!("{}: {}", self.transport.servers[call.url], error.message());
-            Missed::new(error.with_message(message), true)
-        })?;
+    fn permitted(&self, call: &Call, response: &Response, nonce: &str) -> Result<Reply, Missed> {
+        let permit =
+            Permit::from_call(&response.json, &self.verifier, self.clock.now().wall, nonce).map_err(|error| {
+                let message = format!("{}: {}", self.transport.servers[call.url], error.message());
+                Missed::new(error.with_message(message), true)
+            })?;
         Ok(Reply::Permit(Box::new(permit)))
     }
 

@@ -4,6 +4,7 @@ use crate::allowance::Verifier;
 use crate::error::Error;
 use crate::files::{PermitFiles, StoredPermit};
 use crate::machine::{License, Machine};
+use crate::release_date::ReleaseDate;
 use crate::settings::{KeySource, Settings};
 
 pub(crate) struct Identity {
@@ -15,16 +16,22 @@ pub(crate) struct Identity {
     pub(crate) files: Option<PermitFiles>,
     /// The application's permits, starting with the one that was issued last.
     pub(crate) permits: Vec<StoredPermit>,
+    released: Option<ReleaseDate>,
 }
 
 impl Identity {
     /// Fails if there is neither a key nor a permit.
-    pub(crate) fn require(settings: &Settings<'_>) -> Result<Self, Error> {
+    pub(crate) fn require(settings: &Settings) -> Result<Self, Error> {
         Self::find(settings)?.ok_or_else(|| settings.missing_key())
     }
 
     /// `None` if there is neither a key nor a permit.
-    pub(crate) fn find(settings: &Settings<'_>) -> Result<Option<Self>, Error> {
+    pub(crate) fn find(settings: &Settings) -> Result<Option<Self>, Error> {
+        Ok(Self::look(settings)?.filter(Self::has_key_or_permit))
+    }
+
+    /// The same, but `None` only if no permit can be looked for.
+    pub(crate) fn look(settings: &Settings) -> Result<Option<Self>, Error> {
         let (license, source) = settings.license()?;
         // The missing key is the more useful error.
         if source == KeySource::Missing && (license.product.is_none() || settings.signers().is_err()) {
@@ -35,19 +42,42 @@ impl Identity {
             let (license, source) = settings.license_without_kept_key()?;
             found = Self::of(settings, license, source)?;
         }
-        let prefix = found.bought().next().map(|bought| bought.prefix.clone());
-        match (found.source, prefix) {
-            (KeySource::Trial | KeySource::Missing, Some(prefix)) => {
-                let license = found.license.without_key(&prefix);
-                Self::of(settings, license, KeySource::Missing).map(Some)
+        let now = settings.clock().now();
+        let needs_no_key = match (found.source, found.of_key()) {
+            (KeySource::Given, _) | (KeySource::Kept, None) => false,
+            // Another version of the application may have kept its key.
+            (KeySource::Kept, Some(own)) => !found.covers(own) && found.covering().is_some(),
+            (KeySource::Trial, trial) => {
+                found.covering().is_some() || trial.is_some_and(|trial| trial.held.has_run_out(&now))
             }
-            (KeySource::Missing, None) => Ok(None),
-            _ => Ok(Some(found)),
+            (KeySource::Missing, _) => true,
+        };
+        let bought = found.covering().or(found.bought().next()).filter(|_| needs_no_key);
+        match bought.map(|bought| found.license.without_key(&bought.prefix)) {
+            Some(license) => Self::of(settings, license, KeySource::Missing).map(Some),
+            None => Ok(Some(found)),
         }
     }
 
+    pub(crate) fn has_key_or_permit(&self) -> bool {
+        self.source != KeySource::Missing || self.bought().next().is_some()
+    }
+
+    /// Why an earlier activation of this computer is not used.
+    pub(crate) fn why_not_activated(&self) -> Option<String> {
+        let files = self.files.as_ref().filter(|_| self.bought().next().is_none())?;
+        files.why_none(&self.license)
+    }
+
+    /// Whether the key looks like one of usher's own, although its check digits do not fit.
+    pub(crate) fn has_mistyped_key(&self) -> bool {
+        let groups: Vec<&str> = self.license.key.split('-').skip(1).collect();
+        let has_form = groups.len() == 6 && (28..=32).contains(&groups.concat().len());
+        has_form && pasted::LicenseKey::parse(&self.license.key).is_err()
+    }
+
     /// Whether the key is a kept one that has activated only other hardware, and was not entered on this one.
-    fn has_key_of_other_hardware(&self, settings: &Settings<'_>) -> Result<bool, Error> {
+    fn has_key_of_other_hardware(&self, settings: &Settings) -> Result<bool, Error> {
         let (KeySource::Kept, None, Some(files)) = (self.source, self.permit(), &self.files) else {
             return Ok(false);
         };
@@ -57,11 +87,10 @@ impl Identity {
         Ok(!is_agreed && files.is_of_other_hardware(&self.license.key))
     }
 
-    fn of(settings: &Settings<'_>, license: License, source: KeySource) -> Result<Self, Error> {
+    fn of(settings: &Settings, license: License, source: KeySource) -> Result<Self, Error> {
         let machine = settings.machine(&license)?;
         let verifier = settings.verifier(&license, &machine)?;
-        let directory = settings.state_dir().filter(|_| verifier.roots().is_some());
-        let files = directory.map(|directory| PermitFiles::new(&directory, &verifier));
+        let files = settings.permit_files(&verifier);
         let mut identity = Self {
             license,
             source,
@@ -69,6 +98,7 @@ impl Identity {
             verifier,
             files,
             permits: Vec::new(),
+            released: settings.released().ok().flatten(),
         };
         identity.permits = identity.read_permits();
         Ok(identity)
@@ -84,9 +114,22 @@ impl Identity {
     /// The permit that a start uses.
     pub(crate) fn permit(&self) -> Option<&StoredPermit> {
         match self.source {
-            KeySource::Missing => self.bought().next(),
-            _ => self.permits.iter().find(|stored| stored.is_of(&self.license.key)),
+            KeySource::Missing => self.covering().or(self.bought().next()),
+            _ => self.of_key(),
         }
+    }
+
+    fn of_key(&self) -> Option<&StoredPermit> {
+        self.permits.iter().find(|stored| stored.is_of(&self.license.key))
+    }
+
+    /// The latest paid permit that covers this build.
+    fn covering(&self) -> Option<&StoredPermit> {
+        self.bought().find(|stored| self.covers(stored))
+    }
+
+    fn covers(&self, stored: &StoredPermit) -> bool {
+        stored.held.permit.cover(self.released).is_ok()
     }
 
     /// The permits that are no trial.

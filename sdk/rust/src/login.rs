@@ -54,7 +54,12 @@ pub struct PendingLogin {
 impl Options {
     /// Starts to sign the user in through the browser. Later seats send the token when their plan asks for a user.
     pub fn login(&self) -> Result<PendingLogin, Error> {
-        let settings = Settings::new(self);
+        self.with_settings(PendingLogin::start)
+    }
+}
+
+impl PendingLogin {
+    fn start(settings: &Settings) -> Result<Self, Error> {
         let mut transport = settings.transport()?;
         if let Some(server) = transport.servers.iter().find(|server| server.is_readable()) {
             return Err(Error::configuration(format!(

@@ -23,6 +23,7 @@ pub(crate) type TokenFunction = Arc<dyn Fn() -> Option<String> + Send + Sync>;
 #[must_use]
 pub struct Options {
     pub(crate) license_key: Option<Zeroizing<String>>,
+    pub(crate) product_file: Option<String>,
     pub(crate) url: Option<String>,
     pub(crate) root: Option<String>,
     pub(crate) product: Option<String>,
@@ -39,6 +40,7 @@ pub struct Options {
     pub(crate) released: Option<String>,
     pub(crate) trial_key: Option<String>,
     pub(crate) keeps_key: bool,
+    pub(crate) is_for_all_accounts: bool,
     pub(crate) replace: Option<String>,
     pub(crate) named: Use,
     pub(crate) wait: Duration,
@@ -69,6 +71,15 @@ impl Options {
     pub fn license_key(self, key: impl Into<String>) -> Self {
         Self {
             license_key: Some(key.into().into()),
+            ..self
+        }
+    }
+
+    /// The text that `usher product file CODE` prints; compile it in with `include_str!`. It has the addresses, the root, the
+    /// product and the trial's key. With it, each variable is read with the product's prefix, as in `STUDIO_USHER_URL`.
+    pub fn product_file(self, text: impl Into<String>) -> Self {
+        Self {
+            product_file: Some(text.into()),
             ..self
         }
     }
@@ -195,6 +206,14 @@ impl Options {
         Self { keeps_key, ..self }
     }
 
+    /// Activates this machine for all of its accounts, as an installer does. It needs the key and an administrator.
+    pub fn all_accounts(self, is_for_all_accounts: bool) -> Self {
+        Self {
+            is_for_all_accounts,
+            ..self
+        }
+    }
+
     /// Ends this activation of another machine to make room for this one. The id comes from [`Error::machines`] or
     /// [`machines`](Self::machines).
     pub fn replace(self, activation: impl Into<String>) -> Self {
@@ -225,11 +244,20 @@ impl Options {
         }
     }
 
-    /// Uses these ids of the installed system, the board and the network adapter, as a test of another machine.
+    /// Uses these ids of the installed system, the board and the network adapter, as a test of another machine. Several
+    /// disks or adapters are separated by commas.
     #[cfg(feature = "testing")]
     pub fn hardware(self, ids: [Option<&str>; 3]) -> Self {
+        let sorted = |ids: Option<&str>| {
+            let mut ids: Vec<_> = ids.iter().flat_map(|ids| ids.split(',')).map(str::to_owned).collect();
+            ids.sort();
+            ids
+        };
         Self {
-            part_ids: Some(ids.map(|id| id.map(str::to_owned))),
+            part_ids: Some(PartIds {
+                present: ids.map(sorted),
+                are_borrowed: false,
+            }),
             ..self
         }
     }
@@ -261,7 +289,7 @@ impl Options {
     }
 
     /// Sets an option by its name, for bindings and configuration files. The names are those of the methods, and
-    /// `app_version` and `use`. Times are in seconds, `keep_key` is `true` or `false`, and `use` is a text such as
+    /// `app_version` and `use`. Times are in seconds, `keep_key` and `all_accounts` are `true` or `false`, and `use` is a text such as
     /// `cores=16,solver=1`.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
         let text = Some(value.to_owned());
@@ -272,7 +300,13 @@ impl Options {
                 .and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
             duration.ok_or_else(|| Error::configuration(format!("{name} must be a positive number of seconds.")))
         };
+        let flag = || {
+            value
+                .parse()
+                .map_err(|_| Error::configuration(format!("{name} must be true or false.")))
+        };
         match name {
+            "product_file" => self.product_file = text,
             "license_key" => self.license_key = text.map(Into::into),
             "url" => self.url = text,
             "root" => self.root = text,
@@ -292,11 +326,8 @@ impl Options {
             "use" => self.named = usage::parse(value)?,
             "wait" => self.wait = seconds()?,
             "project" => self.project = text,
-            "keep_key" => {
-                self.keeps_key = value
-                    .parse()
-                    .map_err(|_| Error::configuration("keep_key must be true or false."))?;
-            }
+            "keep_key" => self.keeps_key = flag()?,
+            "all_accounts" => self.is_for_all_accounts = flag()?,
             _ => return Err(Error::configuration(format!("There is no option {name:?}."))),
         }
         Ok(())

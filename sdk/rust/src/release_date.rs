@@ -7,7 +7,7 @@ use jiff::tz::Offset;
 use trust::LicenseDates;
 
 use crate::allowance::Display;
-use crate::clock::{minute, seconds};
+use crate::clock::{day, seconds};
 use crate::error::{Error, ErrorKind};
 
 #[derive(Debug, Clone, Copy)]
@@ -33,15 +33,15 @@ impl ReleaseDate {
         let Some(end) = dates.updates_until.filter(|end| i128::from(begins) > end.get().into()) else {
             return Ok(());
         };
-        let until = minute(seconds(end.get()));
+        let until = day(seconds(end.get()));
         let message =
             format!("This version was released on {self}, but the license includes updates only until {until}.");
-        Err(
-            Error::new(ErrorKind::UpdatesEnded, "UPDATES_ENDED", message, "").with_renewal(
+        Err(Error::new(ErrorKind::UpdatesEnded, "UPDATES_ENDED", message, "")
+            .with_renewal(
                 "Use an earlier version, or renew the updates",
                 display.renewal_url.as_deref(),
-            ),
-        )
+            )
+            .with_date(seconds(end.get())))
     }
 }
 

@@ -9,13 +9,14 @@ use std::time::{Duration, Instant, SystemTime};
 pub use trust::EntitlementValue as Entitlement;
 
 use crate::clock::{Reading, moment};
-use crate::engine::{Progress, Shared};
 use crate::error::Error;
 use crate::options::Options;
+use crate::product_file::Prefix;
+use crate::progress::{Progress, Shared};
 use crate::protocol::{Deleted, Ending, Phase, Standing, State, StateChange};
-use crate::settings::Settings;
 use crate::start::prepare;
 use crate::system;
+use crate::warnings::Warnings;
 
 const RELEASE_WITHIN: Duration = Duration::from_secs(5);
 /// How long a close waits for the check of a permit that is overdue by a whole interval.
@@ -28,6 +29,9 @@ const LAST_CHECK_WITHIN: Duration = Duration::from_secs(2);
 pub struct Seat {
     shared: Arc<Shared>,
     hardware_id: String,
+    options: Options,
+    prefix: Prefix,
+    warnings: Warnings,
     process: u32,
     thread: Option<JoinHandle<()>>,
 }
@@ -43,13 +47,21 @@ impl Options {
 
     /// Starts to acquire the seat and returns immediately. [`Seat::wait`] has the result; dropping the seat cancels it.
     pub fn start(&self) -> Result<Seat, Error> {
-        let (engine, kept) = prepare(&Settings::new(self))?;
+        let warnings = Warnings::default();
+        let ((engine, kept), prefix) =
+            warnings.collect(|| self.with_settings(|settings| Ok((prepare(settings)?, settings.prefix.clone()))))?;
+        let theirs = warnings.clone();
         let (shared, hardware_id) = (engine.shared.clone(), engine.exchange.verifier.hardware_id.clone());
-        let thread = system::spawn(Builder::new().name("usher-seat".to_owned()), move || engine.run(kept));
+        let thread = system::spawn(Builder::new().name("usher-seat".to_owned()), move || {
+            theirs.collect(|| engine.run(kept));
+        });
         let thread = thread.map_err(|error| Error::configuration(format!("No thread can be started: {error}.")))?;
         Ok(Seat {
             shared,
             hardware_id,
+            options: self.clone(),
+            prefix,
+            warnings,
             process: std::process::id(),
             thread: Some(thread),
         })
@@ -66,7 +78,42 @@ impl Seat {
             .wait_until(timeout, |progress| progress.started.is_some())
             .started
             .clone();
-        started.transpose().map(|started| started.is_some())
+        let started = started.transpose().map_err(|error| self.prefix.in_error(error))?;
+        Ok(started.is_some())
+    }
+
+    /// Asks the server for the present terms, as after a purchase, and waits for the answer. An error of that does not cost
+    /// the seat, unless the server has ended it.
+    pub fn refresh(&self) -> Result<(), Error> {
+        let failure = self.shared().and_then(|shared| {
+            let mut number = 0;
+            shared.change(|progress| {
+                progress.refreshes.asked += 1;
+                number = progress.refreshes.asked;
+            });
+            let is_answered = |progress: &Progress| progress.refreshes.answered >= number;
+            let progress = shared.wait_until(Duration::MAX, |progress| is_answered(progress) || progress.has_ended());
+            progress.refreshes.error.clone().filter(|_| is_answered(&progress))
+        });
+        match failure.or_else(|| self.reason().filter(|_| !self.state().is_entitled())) {
+            Some(error) => Err(self.prefix.in_error(error)),
+            None => self.check(),
+        }
+    }
+
+    /// [`Options::deactivate`] with this seat's options. If it returns `true`, the seat is released too.
+    pub fn deactivate(&self) -> Result<bool, Error> {
+        let is_deactivated = self.options.deactivate()?;
+        if is_deactivated {
+            self.release();
+        }
+        Ok(is_deactivated)
+    }
+
+    /// What has gone wrong without costing the seat, such as an activation that cannot be saved.
+    pub fn warnings(&self) -> Vec<String> {
+        let all = self.shared().map(|_| self.warnings.all()).unwrap_or_default();
+        all.iter().map(|warning| self.prefix.renamed(warning)).collect()
     }
 
     /// Waits up to `timeout` for a new position in the queue, which starts at 1. Returns `None` immediately when the
@@ -95,16 +142,18 @@ impl Seat {
             self.now().and_then(|now| standing.reason(&now)),
         ) {
             (state, _) if state.is_entitled() => Ok(()),
-            (state, Some(why)) => {
-                Err(Error::lost(why.code(), format!("No seat is held ({state}). {}", why.advice())).with_remedy(""))
-            }
+            (state, Some(why)) => Err(
+                Error::lost(why.code(), format!("No seat is held ({state}). {}", why.advice()))
+                    .with_remedy("")
+                    .shown_as(&why),
+            ),
             (state, None) => Err(Error::lost("SEAT_LOST", format!("No seat is held ({state})."))),
         }
     }
 
     /// The last error; `None` while the seat is active.
     pub fn reason(&self) -> Option<Error> {
-        self.standing().reason(&self.now()?)
+        Some(self.prefix.in_error(self.standing().reason(&self.now()?)?))
     }
 
     /// Waits up to `timeout` for the next change of the state. Returns `None` immediately when no more can come, because
@@ -124,6 +173,11 @@ impl Seat {
     /// When the server last answered, on this machine's clock.
     pub fn last_contact(&self) -> Option<SystemTime> {
         self.standing().answered_at.map(moment)
+    }
+
+    /// The name under which the application reads a variable such as `USHER_URL`. A product file gives it a prefix.
+    pub fn variable(&self, name: &str) -> String {
+        self.prefix.renamed(name)
     }
 
     /// The machine's fingerprint.

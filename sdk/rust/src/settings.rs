@@ -9,11 +9,12 @@ use trust::{ActivationName, RootSet};
 
 use crate::allowance::{Signers, Verifier};
 use crate::clock::Clock;
-use crate::error::{Error, ErrorKind};
-use crate::files::KeptKey;
+use crate::error::{Error, ErrorAction, ErrorKind};
+use crate::files::{KeptKey, PermitFiles, all_accounts};
 use crate::machine::{License, Machine, Parts};
 use crate::net::{Server, Transport};
 use crate::options::Options;
+use crate::product_file::{Prefix, ProductFile};
 use crate::protocol::Pace;
 use crate::release_date::ReleaseDate;
 use crate::system;
@@ -37,16 +38,56 @@ pub(crate) enum KeySource {
 }
 
 /// The options together with the environment. Each method reads one setting, or names the mistake in it.
-pub(crate) struct Settings<'a> {
-    pub(crate) options: &'a Options,
+pub(crate) struct Settings {
+    /// With what the product file says.
+    pub(crate) options: Options,
     pub(crate) env: Variables,
+    pub(crate) prefix: Prefix,
+    /// The CA of the product file.
+    ca: Option<String>,
 }
 
-impl<'a> Settings<'a> {
-    pub(crate) fn new(options: &'a Options) -> Self {
-        Self {
-            options,
+impl Options {
+    /// Does the work with these settings. Its error names the variables that the application reads.
+    pub(crate) fn with_settings<T>(&self, work: impl FnOnce(&Settings) -> Result<T, Error>) -> Result<T, Error> {
+        let settings = Settings::new(self)?;
+        work(&settings).map_err(|error| settings.prefix.in_error(error))
+    }
+}
+
+impl Settings {
+    pub(crate) fn new(options: &Options) -> Result<Self, Error> {
+        let mut settings = Self {
+            options: options.clone(),
             env: options.environment.clone().unwrap_or_else(Variables::of_process),
+            prefix: Prefix::default(),
+            ca: None,
+        };
+        let Some(file) = options.product_file.as_deref().map(ProductFile::parse).transpose()? else {
+            return Ok(settings);
+        };
+        if settings.product().is_some_and(|product| product != file.product) {
+            let message = format!(
+                "product differs from that of product_file, which is {}. Leave it out.",
+                file.product
+            );
+            return Err(Error::configuration(message));
+        }
+        let kids = |roots: RootSet| roots.keys().map(trust::PublicKey::kid).collect::<Vec<_>>();
+        let given = Given::option("root", options.root.as_deref())
+            .map(|_| settings.roots().map(kids))
+            .transpose()?;
+        settings.env = file.variables(&settings.env);
+        (settings.options.product, settings.options.root) = (Some(file.product), Some(file.root));
+        if Given::option("trial_key", options.trial_key.as_deref()).is_none() {
+            settings.options.trial_key = file.trial_key;
+        }
+        (settings.prefix, settings.ca) = (file.prefix, file.ca);
+        match given {
+            Some(given) if given != kids(settings.roots()?) => Err(Error::configuration(
+                "root differs from that of product_file. Leave it out.",
+            )),
+            _ => Ok(settings),
         }
     }
 
@@ -71,7 +112,7 @@ impl<'a> Settings<'a> {
     fn license_with(&self, kept: Result<Option<KeptKey>, Error>) -> Result<(License, KeySource), Error> {
         let normal = |Given { source, text }: Given| match pasted::license_key(&text) {
             Ok(key) => Ok((key, text)),
-            Err(fault) => Err(Error::configuration(format!("The license key ({source}) {fault}."))),
+            Err(fault) => Err(Error::configuration(format!("The license key ({source}) {fault}.")).mistyped_key()),
         };
         let given = match Given::option("license_key", self.options.license_key.as_deref().map(String::as_str)) {
             None => self.env.find_secret(variables::KEY)?,
@@ -106,7 +147,10 @@ impl<'a> Settings<'a> {
             );
         }
         let missing = "There is no license key. Give it to the application, or set USHER_LICENSE_KEY.";
-        self.env.missing(missing, variables::KEY)
+        let ask = "Enter the license key that you received with your purchase.";
+        self.env
+            .missing(missing, variables::KEY)
+            .for_user(ask, ErrorAction::EnterKey)
     }
 
     fn product(&self) -> Option<String> {
@@ -131,8 +175,9 @@ impl<'a> Settings<'a> {
             .transpose()
     }
 
-    /// The headers by which an acquire states the options `released`, `replace` and `project`, and the system user.
-    pub(crate) fn acquire_headers(&self) -> Result<Vec<(&'static str, String)>, Error> {
+    /// The headers by which an acquire states the options `released`, `replace`, `project` and `product`, the system user, and
+    /// whether a variable names the machine or the instance.
+    pub(crate) fn acquire_headers(&self, machine: &Machine) -> Result<Vec<(&'static str, String)>, Error> {
         let replaced = Given::option("replace", self.options.replace.as_deref());
         let replaced = replaced
             .map(|given| pasted::name(&given.text).parse::<ActivationName>())
@@ -146,10 +191,19 @@ impl<'a> Settings<'a> {
             .find(variables::SYSTEM_USER)
             .map(|given| given.text.to_string());
         let user = shown(&user.or_else(system::user_name).unwrap_or_default());
-        let claimed = [("usher-user", user), ("usher-project", project)].into_iter();
+        let claimed = [
+            ("usher-user", user),
+            ("usher-project", project),
+            ("usher-product", shown(&self.product().unwrap_or_default())),
+        ]
+        .into_iter();
+        let has_option = Given::option("instance", self.options.instance.as_deref()).is_some();
+        let is_from_variables =
+            machine.is_from_variables || (!has_option && self.env.find(variables::INSTANCE).is_some());
         let claimed = claimed.filter(|(_, text)| !text.is_empty());
         Ok(released
             .into_iter()
+            .chain([("usher-from-variables", is_from_variables.to_string())])
             .chain(replaced.map(|id| ("usher-replace", id.to_string())))
             .chain(claimed.map(|(name, text)| (name, utf8_percent_encode(&text, RESERVED).to_string())))
             .collect())
@@ -192,7 +246,12 @@ impl<'a> Settings<'a> {
     pub(crate) fn transport(&self) -> Result<Transport, Error> {
         let ca_file = self.options.ca_file.clone().filter(|path| !path.as_os_str().is_empty());
         let ca_file = ca_file.or_else(|| self.env.find(variables::CA).map(|given| pasted::path(&given.text)));
-        Ok(Transport::new(self.servers()?, ca_file, self.env.clone()))
+        Ok(Transport::new(
+            self.servers()?,
+            ca_file,
+            self.ca.clone(),
+            self.env.clone(),
+        ))
     }
 
     pub(crate) fn pace(&self, urls: usize) -> Result<Pace, Error> {
@@ -265,6 +324,16 @@ impl<'a> Settings<'a> {
             return Ok(Signers::Anybody);
         }
         self.roots().map(Signers::Roots)
+    }
+
+    /// This machine's permits; `None` without a state directory or without a root.
+    pub(crate) fn permit_files(&self, verifier: &Verifier) -> Option<PermitFiles> {
+        let directory = self.state_dir().filter(|_| verifier.roots().is_some())?;
+        Some(PermitFiles::new(
+            &directory,
+            all_accounts::directory(&self.env),
+            verifier,
+        ))
     }
 
     pub(crate) fn state_dir(&self) -> Option<PathBuf> {

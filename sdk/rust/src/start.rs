@@ -4,17 +4,19 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::digest::{chance, hex, random};
-use crate::engine::{Engine, Shared};
+use crate::engine::Engine;
 use crate::error::Error;
 use crate::exchange::Exchange;
 use crate::files::{KeptKey, LoanFiles, PermitFiles, SeatLoans, Store, StoredPermit, own_slot};
 use crate::identity::Identity;
 use crate::machine::License;
+use crate::progress::Shared;
 use crate::protocol::{Kept, Protocol, Token};
 use crate::release_date::ReleaseDate;
 use crate::settings::{KeySource, Settings};
 use crate::usage;
 use crate::user_token::UserToken;
+use crate::warnings::warning;
 
 /// How long a new key is tried while the permit of another key could start the application.
 const SPARE_AFTER_SECONDS: f64 = 3.0;
@@ -30,6 +32,13 @@ pub(crate) struct Start {
     pub(crate) permit: Option<StoredPermit>,
     /// The permit of another key, for when no server answers.
     pub(crate) spare: Option<StoredPermit>,
+    /// A paid permit that does not cover this build. It is checked if the trial does not start.
+    pub(crate) fallback: Option<StoredPermit>,
+    pub(crate) has_mistyped_key: bool,
+    /// Whether the permit that is acquired is stored for all accounts.
+    pub(crate) is_for_all_accounts: bool,
+    /// Why an earlier activation of this computer is not used.
+    pub(crate) note: Option<String>,
     /// Why a stored token or loan is not used, if it does not cover this build.
     pub(crate) uncovered: Option<Error>,
     /// Where to keep the key after the start.
@@ -39,18 +48,33 @@ pub(crate) struct Start {
     pub(crate) source: KeySource,
 }
 
-pub(crate) fn prepare(settings: &Settings<'_>) -> Result<(Engine, Kept), Error> {
+pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
     // A missing key is named first, then a missing address, then a missing root.
-    let found = Identity::find(settings)
+    let found = Identity::look(settings)
         .transpose()
         .ok_or_else(|| settings.missing_key())?;
+    let note = found.as_ref().ok().and_then(Identity::why_not_activated);
+    if found.as_ref().is_ok_and(|identity| !identity.has_key_or_permit()) {
+        return Err(settings.missing_key().with_note(note.as_deref()));
+    }
+    if let Some(note) = &note {
+        warning!("{note}");
+    }
     let (mut transport, identity, clock) = (settings.transport()?, found?, settings.clock());
     let (mut pace, released) = (settings.pace(transport.servers.len())?, settings.released()?);
     let user_token = UserToken::find(settings, &transport.servers)?;
-    let headers = settings.acquire_headers()?;
+    let is_for_all_accounts = shares_permit(settings, &identity)?;
+    let mut headers = settings.acquire_headers(&identity.machine)?;
+    if is_for_all_accounts
+        || identity
+            .permit()
+            .is_some_and(|stored| stored.held.permit.claims.is_for_all_accounts)
+    {
+        headers.push(("usher-all-accounts", "true".to_owned()));
+    }
     usage::check(&settings.options.named)?;
     for server in transport.servers.iter().filter(|server| server.is_readable()) {
-        log::warn!("{server} is not encrypted: others on the network can read the license key. Use https.");
+        warning!("{server} is not encrypted: others on the network can read the license key. Use https.");
     }
     identity.machine.remember();
     transport.mark.clone_from(&identity.machine.mark);
@@ -71,16 +95,26 @@ pub(crate) fn prepare(settings: &Settings<'_>) -> Result<(Engine, Kept), Error> 
     let spare = identity
         .bought()
         .find(|stored| stored.held.allow_start(released, &now).is_ok());
-    let spare = spare.filter(|_| !has_loan && identity.permit().is_none()).cloned();
-    if spare.is_some() {
+    let may_resume = !has_loan && !is_for_all_accounts;
+    let spare = spare.filter(|_| may_resume && identity.permit().is_none()).cloned();
+    let fallback = identity
+        .bought()
+        .next()
+        .filter(|_| identity.source == KeySource::Trial)
+        .cloned();
+    if spare.is_some() || fallback.is_some() || identity.has_mistyped_key() {
         pace.acquire_timeout = pace.acquire_timeout.min(SPARE_AFTER_SECONDS);
     }
     let keeps_key = settings.options.keeps_key && identity.source == KeySource::Given && !has_loan;
     let start = Start {
         released,
         timeout: pace.timeout,
-        permit: identity.permit().filter(|_| !has_loan).cloned(),
+        permit: identity.permit().filter(|_| may_resume).cloned(),
         spare,
+        fallback,
+        has_mistyped_key: identity.has_mistyped_key(),
+        is_for_all_accounts,
+        note,
         uncovered: uncovered.as_ref().and_then(cover),
         kept_key: if keeps_key { settings.kept_key()? } else { None },
         key_files: settings.kept_key().ok().flatten(),
@@ -109,13 +143,30 @@ pub(crate) fn prepare(settings: &Settings<'_>) -> Result<(Engine, Kept), Error> 
         loans,
         start,
         granted: None,
+        refreshing: None,
+        is_moving: false,
         shared: Arc::new(Shared::new(clock, store, instance)),
     };
     Ok((engine, kept))
 }
 
+/// Whether this start must acquire a permit for all accounts. Fails if it could not store one.
+fn shares_permit(settings: &Settings, identity: &Identity) -> Result<bool, Error> {
+    let is_asked = settings.options.is_for_all_accounts && identity.source == KeySource::Given;
+    match identity.files.as_ref().filter(|_| is_asked) {
+        Some(files)
+            if !identity
+                .permit()
+                .is_some_and(|stored| files.is_shared(&stored.held.permit)) =>
+        {
+            files.require_administrator().map(|()| true)
+        }
+        _ => Ok(false),
+    }
+}
+
 /// Opens the files of the token and of loans. Returns them with their content and the name of this instance.
-fn read_sessions(settings: &Settings<'_>, identity: &Identity) -> (Store, Option<SeatLoans>, Kept, String) {
+fn read_sessions(settings: &Settings, identity: &Identity) -> (Store, Option<SeatLoans>, Kept, String) {
     let (Identity { license, verifier, .. }, clock) = (identity, settings.clock());
     let directory = settings
         .state_dir()

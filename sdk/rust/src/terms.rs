@@ -3,18 +3,15 @@
 use std::collections::BTreeMap;
 use std::time::SystemTime;
 
-use trust::LicenseDates;
-
-use crate::allowance::Display;
-use crate::clock::{moment, parse_time, seconds};
+use crate::clock::{day, moment, parse_time, seconds};
 use crate::error::{Error, is_web_address};
-use crate::protocol::{Mark, Standing};
+use crate::protocol::Terms;
 use crate::release_date::ReleaseDate;
 use crate::seat::{Entitlement, Seat};
 
 const DAY_SECONDS: u64 = 86_400;
 
-/// The license of a seat. `plan_name` and `expires_at` are for display: the server does not sign them.
+/// The license of a seat. `plan_name` to `key_hint` are for display: the server does not sign them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LicenseInfo {
@@ -30,63 +27,16 @@ pub struct LicenseInfo {
     pub plan_name: Option<String>,
     /// The end of the license, if it has one.
     pub expires_at: Option<SystemTime>,
-}
-
-/// What a session token and a permit have in common.
-struct Terms<'a> {
-    /// The license, the customer, the product and the plan.
-    names: [&'a str; 4],
-    entitlements: &'a BTreeMap<String, Entitlement>,
-    dates: LicenseDates,
-    text: &'a str,
-    chain: &'a [String],
-    display: &'a Display,
-    mark: &'a Mark,
-    /// Infinite for an endless permit.
-    expires_at: f64,
-    offline_until: f64,
-}
-
-impl<'a> Terms<'a> {
-    fn of(standing: &'a Standing) -> Option<Self> {
-        if let Some(held) = &standing.permit {
-            let (permit, claims) = (&held.permit, &held.permit.claims);
-            return Some(Self {
-                names: [
-                    claims.license.as_str(),
-                    claims.customer.as_str(),
-                    claims.product.as_str(),
-                    claims.plan.as_str(),
-                ],
-                entitlements: &claims.entitlements,
-                dates: claims.dates(),
-                text: &permit.text,
-                chain: &permit.chain,
-                display: &permit.display,
-                mark: &held.mark,
-                expires_at: permit.expires_at(),
-                offline_until: permit.expires_at(),
-            });
-        }
-        let token = standing.token.as_ref()?;
-        let (allowance, claims) = (&token.allowance, &token.allowance.claims);
-        Some(Self {
-            names: [
-                claims.license.as_str(),
-                claims.customer.as_str(),
-                claims.product.as_str(),
-                claims.plan.as_str(),
-            ],
-            entitlements: &claims.entitlements,
-            dates: allowance.dates,
-            text: &allowance.signed.token,
-            chain: &allowance.signed.chain,
-            display: &allowance.signed.display,
-            mark: &token.mark,
-            expires_at: allowance.expires_at(),
-            offline_until: allowance.grace_ends_at(),
-        })
-    }
+    /// The customer's name. A trial has none.
+    pub licensee: Option<String>,
+    /// The number of seats. With `seats_in_use`, it gives "2 of 3 computers", as of the server's last answer.
+    pub seats: Option<u32>,
+    /// How many of them are in use.
+    pub seats_in_use: Option<u32>,
+    /// The end of the license key.
+    pub key_hint: Option<String>,
+    /// The last release date that the license covers, such as `2027-01-31`.
+    pub updates_until: Option<String>,
 }
 
 impl Seat {
@@ -99,6 +49,27 @@ impl Seat {
     /// One feature or limit, if the license has it and a seat is held.
     pub fn entitlement(&self, name: &str) -> Option<Entitlement> {
         self.while_entitled(|terms| terms.entitlements.get(name).cloned())
+    }
+
+    /// Whether the license has this feature or limit, and a seat is held.
+    pub fn has(&self, name: &str) -> bool {
+        self.entitlement(name).is_some()
+    }
+
+    /// The entitlement, if it is a number.
+    pub fn integer(&self, name: &str) -> Option<i64> {
+        match self.entitlement(name)? {
+            Entitlement::Integer(number) => Some(number),
+            _ => None,
+        }
+    }
+
+    /// The entitlement, if it is a text.
+    pub fn text(&self, name: &str) -> Option<String> {
+        match self.entitlement(name)? {
+            Entitlement::Text(text) => Some(text),
+            _ => None,
+        }
     }
 
     /// The units that the seat holds, with counted features at their cost; empty while no seat is held.
@@ -123,17 +94,27 @@ impl Seat {
 
     /// The seat's license.
     pub fn license(&self) -> Option<LicenseInfo> {
-        self.read(|Terms { names, display, .. }| {
-            let [id, customer, product, plan] = names.map(str::to_owned);
-            Some(LicenseInfo {
-                id,
-                customer,
-                product,
-                plan,
-                plan_name: display.plan_name.clone(),
-                expires_at: display.license_expires_at.as_deref().and_then(parse_time).map(moment),
-            })
-        })
+        self.read(
+            |Terms {
+                 names, display, dates, ..
+             }| {
+                let count = |number: Option<i64>| number?.try_into().ok();
+                let [id, customer, product, plan] = names.map(str::to_owned);
+                Some(LicenseInfo {
+                    id,
+                    customer,
+                    product,
+                    plan,
+                    plan_name: display.plan_name.clone(),
+                    expires_at: display.license_expires_at.as_deref().and_then(parse_time).map(moment),
+                    licensee: display.licensee.clone(),
+                    seats: count(display.seat_limit),
+                    seats_in_use: count(display.seats_in_use),
+                    key_hint: display.key_hint.clone(),
+                    updates_until: dates.updates_until.map(|end| day(seconds(end.get()))),
+                })
+            },
+        )
     }
 
     /// The session's public name, which the operator sees too. An activated machine has no session.

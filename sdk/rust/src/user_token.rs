@@ -16,6 +16,7 @@ use crate::files::logins;
 use crate::net::Server;
 use crate::settings::Settings;
 use crate::variables::{self, Given};
+use crate::warnings::warning;
 
 /// A token that ends this soon is replaced before it is sent.
 const RESERVE_SECONDS: f64 = 30.0;
@@ -52,7 +53,7 @@ impl Expired {
 }
 
 impl UserToken {
-    pub(crate) fn find(settings: &Settings<'_>, servers: &[Server]) -> Result<Self, Error> {
+    pub(crate) fn find(settings: &Settings, servers: &[Server]) -> Result<Self, Error> {
         let directories: Vec<_> = [settings.state_dir(), settings.default_state_dir()]
             .into_iter()
             .flatten()
@@ -109,7 +110,7 @@ impl UserToken {
         let variable = self.variable.as_ref()?;
         let message = format!("The token in {variable} expired at {}.", minute(ended(refused, now)?));
         if !std::mem::replace(&mut self.has_warned, true) {
-            log::warn!("{message} Trying the stored login, and then no token");
+            warning!("{message} Trying the stored login, and then no token");
         }
         let login = read(&self.login).ok().flatten().filter(|login| login != refused);
         Some(Expired {

@@ -17,6 +17,7 @@ pub(crate) const INSTANCE: Names = &["USHER_INSTANCE"];
 pub(crate) const PROJECT: Names = &["USHER_PROJECT"];
 pub(crate) const SYSTEM_USER: Names = &["LOGNAME", "USER", "USERNAME"];
 pub(crate) const STATE: Names = &["USHER_STATE_DIR"];
+pub(crate) const SYSTEM: Names = &["USHER_SYSTEM_DIR"];
 pub(crate) const CA: Names = &["USHER_CACERT"];
 
 const SIMILARITY: f64 = 0.85;
@@ -38,6 +39,11 @@ impl Given {
     }
 }
 
+/// Whether a text begins with a variable for Kubernetes. These describe the pod, so all products share them.
+pub(crate) fn is_of_pod(name: &str) -> bool {
+    name.starts_with("USHER_NODE_") || name.starts_with("USHER_POD_")
+}
+
 /// A copy of the environment, so that no other thread reads it while the application changes it.
 #[derive(Clone, Default)]
 pub(crate) struct Variables(BTreeMap<String, String>);
@@ -54,6 +60,37 @@ impl Variables {
         std::env::vars_os()
             .map(|(name, text)| (name.to_string_lossy().into_owned(), text.to_string_lossy().into_owned()))
             .collect()
+    }
+
+    /// The variables with the product's own under the shared names. CODITECT's are those of that vendor.
+    pub(crate) fn of_product(&self, prefix: &str) -> Self {
+        let is_shared = |name: &str| {
+            let name = name.to_uppercase();
+            !is_of_pod(&name) && (name.starts_with("USHER") || (name.starts_with("CODITECT") && prefix != "CODITECT"))
+        };
+        let own = |name: &str| {
+            let own = name.strip_prefix(prefix)?.strip_prefix('_')?;
+            (own.starts_with("USHER_") && self.get(name).is_some()).then(|| own.to_owned())
+        };
+        let others = self
+            .0
+            .iter()
+            .filter(|(name, _)| !is_shared(name) && own(name).is_none());
+        let renamed = self
+            .0
+            .iter()
+            .filter_map(|(name, text)| Some((own(name)?, text.clone())));
+        Self(
+            others
+                .map(|(name, text)| (name.clone(), text.clone()))
+                .chain(renamed)
+                .collect(),
+        )
+    }
+
+    /// Sets a variable that is not set yet.
+    pub(crate) fn or_set(&mut self, name: &str, text: &str) {
+        self.0.entry(name.to_owned()).or_insert_with(|| text.to_owned());
     }
 
     /// The variable, if it contains text.
@@ -90,7 +127,7 @@ impl Variables {
     /// Each variable whose name is nearly one that the client reads and that is not set, with the right name.
     pub(crate) fn misspelled(&self) -> impl Iterator<Item = (&str, &'static str)> {
         let known = || {
-            [KEY, URL, ROOT, JWT, FINGERPRINT, INSTANCE, PROJECT, STATE, CA]
+            [KEY, URL, ROOT, JWT, FINGERPRINT, INSTANCE, PROJECT, STATE, SYSTEM, CA]
                 .into_iter()
                 .flatten()
                 .copied()

@@ -3,6 +3,8 @@
 //! Each server is asked about a session that cannot exist. Only a license server answers that with `SESSION_NOT_FOUND`, so
 //! the answer tests the network, the certificate and the server. The first one that works is asked about the license.
 
+mod activation;
+
 use std::fmt;
 use std::time::Duration;
 
@@ -15,13 +17,14 @@ use crate::allowance::{Display, whole};
 use crate::clock::{self, minute, parse_time};
 use crate::digest::redacted;
 use crate::error::Error;
-use crate::files::{LoanFiles, Store, StoredPermit};
+use crate::files::{LoanFiles, Store};
 use crate::identity::Identity;
 use crate::machine::{Grade, License, Machine};
 use crate::net::{Sending, Transport};
 use crate::options::Options;
 use crate::release_date::ReleaseDate;
 use crate::settings::{KeySource, Settings};
+use crate::warnings::Warnings;
 
 const TIMEOUT: Duration = Duration::from_secs(5);
 const OFFSET_SECONDS_MAX: f64 = 120.0;
@@ -66,7 +69,21 @@ pub struct Diagnosis {
 impl Options {
     /// Checks the settings, the network, the clocks and the license. A fault in one check does not stop the others.
     pub fn doctor(&self) -> Diagnosis {
-        let (settings, mut report) = (Settings::new(self), Diagnosis::default());
+        let (mut report, warnings) = (Diagnosis::default(), Warnings::default());
+        let Some(settings) = report.unless_failed("product file", warnings.collect(|| Settings::new(self))) else {
+            return report;
+        };
+        for warning in warnings.all() {
+            report.warn("product file", warning, "");
+        }
+        self.examine(&settings, &mut report);
+        for Finding { detail, remedy, .. } in &mut report.findings {
+            (*detail, *remedy) = (settings.prefix.renamed(detail), settings.prefix.renamed(remedy));
+        }
+        report
+    }
+
+    fn examine(&self, settings: &Settings, report: &mut Diagnosis) {
         for (wrong, right) in settings.env.misspelled() {
             report.warn(
                 "environment",
@@ -74,7 +91,11 @@ impl Options {
                 &format!("Did you mean {right}?"),
             );
         }
-        let identity = Identity::find(&settings).ok().flatten();
+        let identity = Identity::look(settings).ok().flatten();
+        if let Some(why) = identity.as_ref().and_then(Identity::why_not_activated) {
+            report.warn("permit", why, "Enter the license key.");
+        }
+        let identity = identity.filter(Identity::has_key_or_permit);
         let permit = identity
             .as_ref()
             .and_then(|identity| identity.permit().or(identity.bought().next()));
@@ -93,7 +114,18 @@ impl Options {
         }
         if let Some(roots) = report.unless_failed("vendor root", settings.roots()) {
             let ids: Vec<String> = roots.keys().map(|key| key.kid().to_string()).collect();
-            report.ok("vendor root", format!("pinned keys: {}", ids.join(", ")));
+            let is_embedded = settings
+                .options
+                .root
+                .iter()
+                .any(|root| root.trim_start().starts_with('{'));
+            let is_safe = is_embedded && settings.options.product.is_some();
+            let advice = if is_safe {
+                ""
+            } else {
+                ". In a build that you ship, pass product_file instead"
+            };
+            report.ok("vendor root", format!("pinned keys: {}{advice}", ids.join(", ")));
         }
         let known = identity.as_ref().map(|identity| &identity.license);
         let any = known.or(license.as_ref()).cloned().unwrap_or_default();
@@ -101,7 +133,7 @@ impl Options {
             report.fingerprint(&machine);
             match permit {
                 Some(stored) => report.permit(stored, released, &settings.clock().now()),
-                None => report.files(&settings, &any, &machine),
+                None => report.files(settings, &any, &machine),
             }
         }
         if let Some(mut transport) = report.unless_failed("server URLs", settings.transport()) {
@@ -120,8 +152,10 @@ impl Options {
             if let (Some(index), Some(license)) = (working.first(), &license) {
                 report.license(&mut transport, *index, timeout, license, released);
             }
+            if let (Some(index), Some(identity)) = (working.first(), &identity) {
+                report.activation(&mut transport, *index, timeout, identity, &settings.clock());
+            }
         }
-        report
     }
 }
 
@@ -184,24 +218,7 @@ impl Diagnosis {
         self.warn_if(found.grade == Grade::Ephemeral, "fingerprint", detail, remedy);
     }
 
-    fn permit(&mut self, stored: &StoredPermit, released: Option<ReleaseDate>, now: &clock::Reading) {
-        let permit = &stored.held.permit;
-        let what = format!(
-            "{} {}",
-            if stored.is_trial() { "trial" } else { "activation" },
-            permit.claims.activation
-        );
-        match (stored.held.allow_start(released, now), permit.claims.expires_at) {
-            (Err(error), _) => self.warn("permit", format!("{what}: {}", error.message()), error.remedy()),
-            (_, Some(_)) => self.ok(
-                "permit",
-                format!("{what} works offline until {}", minute(permit.expires_at())),
-            ),
-            (_, None) => self.ok("permit", format!("{what} works offline without an end")),
-        }
-    }
-
-    fn files(&mut self, settings: &Settings<'_>, license: &License, machine: &Machine) {
+    fn files(&mut self, settings: &Settings, license: &License, machine: &Machine) {
         let Ok(verifier) = settings.verifier(license, machine) else {
             return;
         };
@@ -315,6 +332,13 @@ impl Diagnosis {
             Err(error) => return self.warn("license", format!("not checked: {}", error.message()), ""),
         };
         let text = |name: &str| answer[name].as_str();
+        if text("product")
+            .zip(license.product.as_deref())
+            .is_some_and(|(found, wanted)| found != wanted)
+        {
+            let detail = "the key is for another product".to_owned();
+            return self.add("license", Verdict::Fail, detail, "Enter the key of this application.");
+        }
         let dates = LicenseDates {
             ends_at: None,
             updates_until: text("updates_until").and_then(parse_time).map(whole),

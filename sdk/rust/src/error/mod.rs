@@ -1,11 +1,15 @@
 //! The one error of this crate, and how the server's problems map to it.
 
+mod action;
+
 use std::fmt;
 use std::time::Duration;
 
 use serde_json::Value;
 
+pub use self::action::ErrorAction;
 use crate::activation::Activation;
+use crate::clock::day;
 
 /// What kind of error it is. [`Error::code`] is more exact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,6 +64,9 @@ struct Details {
     http_status: Option<u16>,
     /// The server's problem document, if it sent one.
     problem: Value,
+    /// They are set where those of the code do not fit.
+    action: Option<ErrorAction>,
+    user_message: Option<String>,
 }
 
 const ASK_THE_VENDOR: &str = "Contact the application's vendor and quote the code.";
@@ -103,6 +110,7 @@ const REFUSALS: &[(&str, ErrorKind, &str)] = &[
     ("USER_REQUIRED", ErrorKind::UserRequired, "Sign in, and start again."),
     ("USE_REQUIRED", ErrorKind::Refused, "Ask the vendor for a version of the application that supports this license."),
     ("USE_TOO_LARGE", ErrorKind::Refused, "Run a smaller job, or ask the person who manages your licenses for more."),
+    ("WRONG_PRODUCT", ErrorKind::Signature, "Enter the key of this application."),
     // End of the generated part.
 ];
 
@@ -136,6 +144,8 @@ impl Error {
             retry_after: None,
             http_status: None,
             problem: Value::Null,
+            action: None,
+            user_message: None,
         }))
     }
 
@@ -206,6 +216,10 @@ impl Error {
         let seconds = problem["retry_after"].as_f64().filter(|seconds| *seconds >= 0.0);
         error.0.retry_after = seconds.or(retry_after).map(|seconds| seconds.min(1e9));
         error.0.http_status = Some(status);
+        let mut faults = problem["errors"].as_array().into_iter().flatten();
+        if faults.any(|fault| fault["field"] == "license_key") {
+            error = error.mistyped_key();
+        }
         error.0.problem = problem;
         let action = if kind == ErrorKind::UpdatesEnded {
             remedy.trim_end_matches('.')
@@ -225,6 +239,18 @@ impl Error {
         self.with_remedy(format!("{action}{place}."))
     }
 
+    /// Sets the day of the end that the error is about.
+    pub(crate) fn with_date(mut self, seconds: f64) -> Self {
+        self.0.problem["date"] = day(seconds).into();
+        self
+    }
+
+    /// Changes the names of variables in the message and the remedy.
+    pub(crate) fn renamed(mut self, rename: impl Fn(&str) -> String) -> Self {
+        (self.0.message, self.0.remedy) = (rename(&self.0.message), rename(&self.0.remedy));
+        self
+    }
+
     /// For the answer to a call that presents a permit. There, `TOKEN_INVALID` is about the permit and not about a user.
     pub(crate) fn about_permit(mut self) -> Self {
         if self.0.kind != ErrorKind::UserRequired || self.0.code != "TOKEN_INVALID" {
@@ -233,6 +259,10 @@ impl Error {
         self.0.kind = ErrorKind::Refused;
         self.with_message("The server does not recognize this machine's activation.".to_owned())
             .with_remedy("Check the address of the license server, or enter the license key.")
+            .for_user(
+                "The license server does not know this computer. Enter the license key.",
+                ErrorAction::EnterKey,
+            )
     }
 
     /// Adds why the last check of a permit failed. A license that has ended keeps its own remedy.
@@ -240,10 +270,11 @@ impl Error {
         let is_unreachable = failure.0.http_status.is_none() && failure.remedy() == CHECK_THE_NETWORK;
         let has_ended = matches!(self.0.kind, ErrorKind::LicenseRefused | ErrorKind::UpdatesEnded);
         let message = format!("{} The last check failed: {}", self.message(), failure.message());
+        let longer = self.clone().shown_as(&self).with_message(message);
         match (has_ended, is_unreachable) {
             (true, true) => self,
-            (false, false) => self.with_message(message).with_remedy(failure.remedy()),
-            _ => self.with_message(message),
+            (false, false) => longer.with_remedy(failure.remedy()),
+            _ => longer,
         }
     }
 
@@ -291,6 +322,11 @@ impl Error {
     /// Whether the server has no record of an activation, so that only the license key can make a new one.
     pub(crate) fn is_activation_lost(&self) -> bool {
         self.0.http_status == Some(404) && self.0.code == "NOT_FOUND" && self.0.problem["resource"] == "activation"
+    }
+
+    /// Why an activation has ended, if the server says so.
+    pub(crate) fn end_reason(&self) -> Option<&str> {
+        self.0.problem["reason"].as_str()
     }
 
     /// Whether usher has this code. A gateway can answer in the same format.
@@ -390,6 +426,12 @@ impl Error {
     /// [`Options::replace`](crate::Options::replace) can name.
     pub fn machines(&self) -> Vec<Activation> {
         Activation::listed(&self.0.problem)
+    }
+
+    /// The day on which the license, the trial or the updates ended, such as `2027-01-31`.
+    pub fn date(&self) -> Option<&str> {
+        let is_day = |text: &&str| text.len() == 10 && text.parse::<jiff::civil::Date>().is_ok();
+        self.0.problem["date"].as_str().filter(is_day)
     }
 
     /// The page that explains this refusal to the user.

@@ -9,6 +9,7 @@ use zeroize::Zeroizing;
 use super::private;
 use super::store::StateName;
 use crate::error::Error;
+use crate::warnings::warning;
 
 const VERSION: u32 = 1;
 
@@ -42,7 +43,7 @@ impl KeptKey {
             |path: &&PathBuf| read(path).is_none_or(|(kept, entered_on)| *kept != key || entered_on != hardware);
         for path in self.0.iter().filter(differs) {
             if let Err(error) = private::write(path, &json!({"v": VERSION, "key": key, "hardware": hardware})) {
-                log::warn!("The license key cannot be kept in {}: {error}", path.display());
+                warning!("The license key cannot be kept in {}: {error}", path.display());
             }
         }
     }

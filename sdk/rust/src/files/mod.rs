@@ -1,5 +1,6 @@
 //! The state directory, which all SDKs on a machine share. `sdk/spec/state-files.md` has the formats.
 
+pub(crate) mod all_accounts;
 mod canonical;
 mod kept_key;
 mod loans;
@@ -11,6 +12,6 @@ mod store;
 
 pub(crate) use kept_key::KeptKey;
 pub(crate) use loans::{Codes, LoanFiles, SeatLoans, latest_codes, product_prefix};
-pub(crate) use permits::{PermitFile, PermitFiles, StoredPermit};
+pub(crate) use permits::{PermitFile, PermitFiles, StoredPermit, has_permit_of};
 pub(crate) use slots::own_slot;
 pub(crate) use store::{StateName, Store};

@@ -11,6 +11,7 @@ use serde::de::DeserializeOwned;
 
 use crate::digest::{hex, random};
 use crate::error::Error;
+use crate::system;
 
 const FILE_BYTES_MAX: u64 = 1024 * 1024;
 
@@ -28,10 +29,39 @@ pub(super) fn options() -> OpenOptions {
 }
 
 pub(super) fn make_parent(path: &Path) -> io::Result<()> {
-    let mut builder = DirBuilder::new();
-    #[cfg(unix)]
-    builder.mode(0o700);
-    builder.recursive(true).create(path.parent().unwrap_or(path))
+    let missing = path
+        .ancestors()
+        .skip(1)
+        .take_while(|one| !one.as_os_str().is_empty() && !one.is_dir());
+    for directory in missing.collect::<Vec<_>>().into_iter().rev() {
+        #[cfg_attr(windows, allow(unused_mut, reason = "the parent's permissions apply"))]
+        let mut builder = DirBuilder::new();
+        #[cfg(unix)]
+        builder.mode(0o700);
+        match builder.create(directory) {
+            Err(error) if !directory.is_dir() => return Err(error),
+            #[cfg(unix)]
+            Ok(()) => {
+                let created = options()
+                    .read(true)
+                    .custom_flags(libc::O_DIRECTORY | libc::O_NOFOLLOW)
+                    .open(directory)?;
+                system::hand_over(&created, directory);
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Opens an empty file for its lock, and creates it if it is missing.
+pub(super) fn open_lock(path: &Path) -> io::Result<File> {
+    match options().read(true).write(true).create_new(true).open(path) {
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
+            options().read(true).write(true).create(true).open(path)
+        }
+        created => created.inspect(|file| system::hand_over(file, path)),
+    }
 }
 
 pub(crate) fn read<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
@@ -47,10 +77,38 @@ pub(crate) fn read<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
 /// Writes the file, or replaces it atomically.
 pub(crate) fn write(path: &Path, content: &impl serde::Serialize) -> io::Result<()> {
     make_parent(path)?;
+    replace(path, content, |file, temporary| {
+        system::hand_over(file, temporary);
+        Ok(())
+    })
+}
+
+/// The same for a file that every account may read.
+pub(super) fn write_for_all(path: &Path, content: &impl serde::Serialize) -> io::Result<()> {
+    replace(path, content, |_, temporary| let_all_read(temporary, 0o644))
+}
+
+#[cfg(unix)]
+pub(super) fn let_all_read(path: &Path, mode: u32) -> io::Result<()> {
+    fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))
+}
+
+/// The directory's permissions allow that.
+#[cfg(windows)]
+#[allow(clippy::unnecessary_wraps, reason = "it can fail on Unix")]
+pub(super) const fn let_all_read(_: &Path, _: u32) -> io::Result<()> {
+    Ok(())
+}
+
+fn replace(
+    path: &Path,
+    content: &impl serde::Serialize,
+    prepare: fn(&File, &Path) -> io::Result<()>,
+) -> io::Result<()> {
     let temporary = path.with_file_name(format!(".{}", hex(&random::<12>())));
     let mut file = options().write(true).create_new(true).open(&temporary)?;
-    let written = file
-        .write_all(&serde_json::to_vec(content)?)
+    let written = prepare(&file, &temporary)
+        .and_then(|()| file.write_all(&serde_json::to_vec(content)?))
         .and_then(|()| file.sync_all());
     drop(file);
     written

@@ -21,6 +21,7 @@ use crate::allowance::{Signed, Verifier};
 use crate::clock::{Clock, Reading};
 use crate::digest::{hex, hmac, sha256};
 use crate::protocol::{Deleted, Mark, Token};
+use crate::warnings::warning;
 
 const VERSION: u32 = 1;
 
@@ -69,8 +70,13 @@ impl StateName {
     }
 
     pub(super) fn write_at(&self, path: &Path, body: Box<RawValue>) -> io::Result<()> {
+        private::write(path, &self.enveloped(body)?)
+    }
+
+    /// The content of a file with this body.
+    pub(super) fn enveloped(&self, body: Box<RawValue>) -> io::Result<impl Serialize + use<>> {
         let mac = self.checksum(&body)?;
-        private::write(path, &Envelope { v: VERSION, body, mac })
+        Ok(Envelope { v: VERSION, body, mac })
     }
 }
 
@@ -151,11 +157,7 @@ enum Lock {
 impl Lock {
     fn take(state_file: &Path) -> io::Result<Self> {
         private::make_parent(state_file)?;
-        let file = private::options()
-            .read(true)
-            .write(true)
-            .create(true)
-            .open(state_file.with_extension("lock"))?;
+        let file = private::open_lock(&state_file.with_extension("lock"))?;
         Ok(match file.try_lock() {
             Ok(()) => Self::Held(file),
             Err(TryLockError::WouldBlock) => Self::Taken,
@@ -282,7 +284,7 @@ impl Store {
                 }
                 Err(error) if error.kind() == io::ErrorKind::NotFound || is_emptied(path) => {}
                 Err(error) => {
-                    log::warn!("The state file {} is not used: {error}", path.display());
+                    warning!("The state file {} is not used: {error}", path.display());
                     break;
                 }
             }
@@ -367,7 +369,7 @@ impl Store {
             Err(error) if path.is_file() => {
                 if !std::mem::replace(&mut self.has_warned_of_token, true) {
                     let path = path.display();
-                    log::warn!("The state file {path} cannot be deleted ({error}): its token stays");
+                    warning!("The state file {path} cannot be deleted ({error}): its token stays");
                 }
                 return false;
             }
@@ -387,6 +389,11 @@ impl Store {
 
     pub(crate) const fn reopen(&mut self) {
         self.is_forgotten = false;
+    }
+
+    /// After `close`: allows owning the file again.
+    pub(crate) fn open_again(&mut self) {
+        (self.lock, self.is_forgotten) = (Lock::Taken, false);
     }
 
     /// Gives up ownership, also for the copies of the lock that forked children have.
@@ -412,7 +419,7 @@ impl Store {
     /// A state file that cannot be written must not stop the application: only its offline restart is lost.
     fn warn(&mut self, path: &Path, error: &io::Error) {
         if !std::mem::replace(&mut self.has_warned, true) {
-            log::warn!(
+            warning!(
                 "The state file {} cannot be written ({error}): a restart without a network may not work",
                 path.display()
             );

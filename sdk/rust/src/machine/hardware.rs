@@ -3,11 +3,12 @@
 //! Ids that several machines can share are ignored: an uninitialized machine-id, one from a container's image,
 //! addresses of virtual network cards, and serial numbers such as `0000`.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::fingerprint::{Fingerprint, Grade, Ids};
-use super::parts::PartIds;
+use super::parts::{PartIds, is_placeholder};
 use crate::digest::hex;
 use crate::system::{self, Adapter, PlatformIds};
 
@@ -59,6 +60,19 @@ pub(super) struct Hardware {
     is_platform_the_board: bool,
     /// WSL draws all ids except the machine-id at each start.
     is_wsl: bool,
+    /// The worldwide names of the disks whose serial number is a placeholder.
+    disk_names: Vec<String>,
+    place: Place,
+}
+
+/// What the files show about a container.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum Place {
+    #[default]
+    Computer,
+    MarkedContainer,
+    /// Kubernetes leaves no mark, but mounts the names of its hosts.
+    Pod,
 }
 
 impl Hardware {
@@ -85,8 +99,28 @@ impl Hardware {
             .filter(|card| card.join("device").exists() && !card.join("wireless").exists())
             .filter(|card| !is_on_usb(&card.join("device")))
             .collect();
+        let disks: Vec<_> = entries(&root.join("sys/block"))
+            .filter_map(|disk| Some((serial(&disk)?, disk)))
+            .collect();
+        let mounts = text(&root.join("proc/self/mountinfo")).unwrap_or_default();
+        let is_mounted = |name: &str| {
+            mounts
+                .lines()
+                .any(|line| line.split_whitespace().nth(4) == Some(&format!("/{name}")))
+        };
+        let place = if CONTAINER_MARKS.iter().any(|mark| root.join(mark).exists()) {
+            Place::MarkedContainer
+        } else if is_mounted("etc/hosts") || is_mounted("etc/hostname") {
+            Place::Pod
+        } else {
+            Place::Computer
+        };
         Self {
-            machine_id: machine_id(root),
+            // In a container, a machine-id that is not mounted from outside is the image's: all its containers share it.
+            machine_id: machine_id(root)
+                .filter(|(file, _)| place != Place::MarkedContainer || is_mounted(file))
+                .map(|(_, id)| id),
+            place,
             cpu: cpu(root),
             macs: cards
                 .iter()
@@ -96,9 +130,12 @@ impl Hardware {
                 .filter(|card| !is_on_usb(&card.join("device")))
                 .filter_map(|card| permanent_address(&card.join("macaddress")))
                 .collect(),
-            disks: entries(&root.join("sys/block"))
-                .filter_map(|disk| serial(&disk))
+            disk_names: (disks.iter().filter(|(serial, _)| is_placeholder(serial)))
+                .flat_map(|(_, disk)| ["wwid", "device/wwid"].map(|file| text(&disk.join(file))))
+                .flatten()
+                .filter(|name| name.starts_with("eui.") || name.starts_with("naa."))
                 .collect(),
+            disks: disks.into_iter().map(|(serial, _)| serial).collect(),
             assigned_addresses: cards.iter().filter_map(|card| assigned_address(card)).collect(),
             is_wsl: text(&root.join("proc/sys/kernel/osrelease"))
                 .is_some_and(|name| name.to_lowercase().contains("microsoft")),
@@ -123,24 +160,41 @@ impl Hardware {
         ids
     }
 
-    /// The ids of a permit's parts. The smallest of several counts, because device names can change at a restart.
+    /// The ids of a permit's parts. The smallest of several comes first, because device names can change at a restart.
     pub(super) fn part_ids(&self) -> PartIds {
-        let system = self.anchor().map(str::to_owned);
-        if self.is_platform_the_board {
-            return [None, system, None];
+        let ordered = |kinds: &[&[String]]| {
+            let mut ids: Vec<String> = Vec::new();
+            for id in kinds.iter().flat_map(|kind| kind.iter().collect::<BTreeSet<_>>()) {
+                if !ids.contains(id) && ![SHARED_ADDRESS, SHARED_FIRMWARE_ID].contains(&id.as_str()) {
+                    ids.push(id.clone());
+                }
+            }
+            ids
+        };
+        let system = Vec::from_iter(self.anchor().map(str::to_owned));
+        let present = if self.is_platform_the_board {
+            [Vec::new(), system, Vec::new()]
+        } else if self.is_wsl {
+            [system, Vec::new(), Vec::new()]
+        } else {
+            let mut boards = ordered(&[self.firmware_id.as_slice(), &self.disks, &self.disk_names]);
+            boards.retain(|id| !SHARED_DISKS.iter().any(|text| id.to_lowercase().contains(text)));
+            // Wireless comes first, because docks have wired cards.
+            let [wireless, wired] = &self.adapters;
+            [
+                system,
+                boards,
+                ordered(&[&self.radios, &self.macs, &self.assigned_addresses, wireless, wired]),
+            ]
+        };
+        PartIds {
+            present,
+            are_borrowed: self.place == Place::MarkedContainer && self.machine_id.is_none(),
         }
-        if self.is_wsl {
-            return [system, None, None];
-        }
-        let is_shared = |disk: &str| SHARED_DISKS.iter().any(|text| disk.to_lowercase().contains(text));
-        let disk = self.disks.iter().filter(|disk| !is_shared(disk)).min();
-        let board = self.firmware_id.as_ref().filter(|id| *id != SHARED_FIRMWARE_ID);
-        // Wireless comes first, because docks have wired cards.
-        let mut cards = [&self.radios, &self.macs, &self.assigned_addresses]
-            .into_iter()
-            .chain(&self.adapters);
-        let card = cards.find_map(|cards| cards.iter().filter(|card| *card != SHARED_ADDRESS).min());
-        [system, board.or(disk).cloned(), card.cloned()]
+    }
+
+    pub(super) fn is_container(&self) -> bool {
+        self.place != Place::Computer
     }
 
     /// The fingerprint of these ids. Without any, it is made of the host's name.
@@ -202,28 +256,14 @@ fn is_one_character(text: &str) -> bool {
     text.chars().all(|character| text.starts_with(character))
 }
 
-fn machine_id(root: &Path) -> Option<String> {
+/// The file and its id.
+fn machine_id(root: &Path) -> Option<(&'static str, String)> {
     let read = |name: &'static str| Some((name, text(&root.join(name))?.to_lowercase()));
     let is_id = |id: &str| {
         let is_hex = id.bytes().all(|byte| byte.is_ascii_hexdigit());
         id.len() == COUNTED_UP.len() && is_hex && !is_one_character(id) && id != COUNTED_UP
     };
-    let (name, id) = MACHINE_ID_FILES
-        .into_iter()
-        .filter_map(read)
-        .find(|(_, id)| is_id(id))?;
-    (!is_part_of_image(root, name)).then_some(id)
-}
-
-/// In a container, a machine-id that is not mounted from outside comes from the image, and all its containers share it.
-fn is_part_of_image(root: &Path, name: &str) -> bool {
-    let in_container = CONTAINER_MARKS.iter().any(|mark| root.join(mark).exists());
-    let mounts = text(&root.join("proc/self/mountinfo")).unwrap_or_default();
-    let place = format!("/{name}");
-    let is_mounted = mounts
-        .lines()
-        .any(|line| line.split_whitespace().nth(4) == Some(&place));
-    in_container && !is_mounted
+    MACHINE_ID_FILES.into_iter().filter_map(read).find(|(_, id)| is_id(id))
 }
 
 fn cpu(root: &Path) -> Option<String> {

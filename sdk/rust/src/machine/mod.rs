@@ -8,13 +8,16 @@ mod fingerprint;
 mod hardware;
 mod memory;
 mod parts;
+#[cfg(test)]
+#[cfg(unix)]
+mod vectors;
 
 use std::path::{Path, PathBuf};
 
 use zeroize::Zeroizing;
 
 pub(crate) use self::fingerprint::Grade;
-use self::fingerprint::{Fingerprint, machine_mark, pod_ids};
+use self::fingerprint::{Fingerprint, Ids, machine_mark, pod_ids};
 use self::hardware::Hardware;
 pub(crate) use self::parts::{PartIds, Parts};
 use crate::error::Error;
@@ -93,10 +96,11 @@ impl License {
 
 pub(crate) struct Machine {
     pub(crate) fingerprint: Fingerprint,
-    /// Measured at every start. A chosen or ephemeral fingerprint has none.
+    /// Measured at every start. A fingerprint from the application or in a container may have none.
     pub(crate) mark: Option<String>,
     /// The ids of the parts of a permit. A pod has none, nor has a fingerprint that is ephemeral or not this machine's own.
     pub(crate) part_ids: PartIds,
+    pub(crate) is_from_variables: bool,
     /// Where the fingerprint is remembered, and by which hardware.
     memory: Option<(PathBuf, Hardware)>,
 }
@@ -109,30 +113,46 @@ impl Machine {
         env: &Variables,
         directory: Option<&Path>,
     ) -> Result<Self, Error> {
-        let measure = |license: &License| {
-            Self::measured(
-                license,
-                env,
-                directory,
-                Hardware::of_this_machine(),
-                &system::host_name(),
-            )
-        };
-        let Some(named) = Given::option("hardware_id", chosen).or_else(|| env.find(variables::FINGERPRINT)) else {
+        Self::identify_on(
+            license,
+            chosen,
+            env,
+            directory,
+            &Hardware::of_this_machine,
+            &system::host_name(),
+        )
+    }
+
+    fn identify_on(
+        license: &License,
+        chosen: Option<&str>,
+        env: &Variables,
+        directory: Option<&Path>,
+        hardware: &dyn Fn() -> Hardware,
+        host_name: &str,
+    ) -> Result<Self, Error> {
+        let measure = |license: &License| Self::measured(license, env, directory, hardware(), host_name);
+        let option = Given::option("hardware_id", chosen);
+        let is_variable = option.is_none();
+        let Some(named) = option.or_else(|| env.find(variables::FINGERPRINT)) else {
             return Ok(measure(license));
         };
         let mut machine = Self::chosen(&named, is_known(license, directory))?;
         // `usher run` passes this machine's own fingerprint on, and may not know the product.
         let value = &machine.fingerprint.value;
-        if value.len() == MEASURED_CHARS {
-            let without_product = License {
-                product: None,
-                ..license.clone()
-            };
-            let mut own = [license, &without_product].into_iter().map(measure);
-            if let Some(own) = own.find(|own| own.fingerprint.value == *value) {
-                machine.part_ids = own.part_ids;
-            }
+        let without_product = License {
+            product: None,
+            ..license.clone()
+        };
+        let askers = [license, &without_product]
+            .into_iter()
+            .filter(|_| value.len() == MEASURED_CHARS);
+        if let Some(own) = askers.map(measure).find(|own| own.fingerprint.value == *value) {
+            (machine.part_ids, machine.is_from_variables) = (own.part_ids, own.is_from_variables);
+            machine.mark = own.mark.filter(|_| is_variable);
+        } else if is_variable {
+            machine.mark = mark_of_variables(&hardware(), &vec![("name", value)]);
+            machine.is_from_variables = true;
         }
         Ok(machine)
     }
@@ -179,6 +199,7 @@ impl Machine {
             fingerprint,
             mark: None,
             part_ids: PartIds::default(),
+            is_from_variables: false,
             memory: None,
         })
     }
@@ -193,10 +214,11 @@ impl Machine {
         let scope = license.scope_of(&license.key);
         if env.get("KUBERNETES_SERVICE_HOST").is_some() {
             let (ids, grade) = pod_ids(|name| env.get(name), host_name);
-            let mark = (grade != Grade::Ephemeral).then(|| machine_mark(&ids));
+            let in_container = || (grade != Grade::Ephemeral).then(|| machine_mark(&ids));
             return Self {
                 fingerprint: Fingerprint::of(scope, &ids, grade),
-                mark,
+                mark: mark_of_variables(&hardware, &ids).or_else(in_container),
+                is_from_variables: true,
                 part_ids: PartIds::default(),
                 memory: None,
             };
@@ -207,6 +229,7 @@ impl Machine {
                 fingerprint: found,
                 mark: None,
                 part_ids: PartIds::default(),
+                is_from_variables: false,
                 memory: None,
             };
         }
@@ -228,190 +251,19 @@ impl Machine {
             fingerprint,
             mark,
             part_ids: hardware.part_ids(),
+            is_from_variables: false,
             memory: path.map(|path| (path, hardware)),
         }
     }
+}
+
+/// Variables can name a computer, but cannot join computers: outside a container, the mark has its hardware too.
+fn mark_of_variables(hardware: &Hardware, names: &Ids<'_>) -> Option<String> {
+    (!hardware.is_container()).then(|| machine_mark(&[hardware.mark_ids(), names.clone()].concat()))
 }
 
 /// A test for whether a state file or its lock was named by a fingerprint.
 fn is_known(license: &License, directory: Option<&Path>) -> impl Fn(&str) -> bool {
     let used = memory::state_files(directory);
     move |fingerprint| license.names(fingerprint).iter().any(|name| used.contains(&name.stem))
-}
-
-#[cfg(test)]
-#[cfg(unix)]
-mod tests {
-    use std::collections::BTreeMap;
-    use std::fs;
-    use std::os::unix::fs::{PermissionsExt, symlink};
-
-    use serde_json::Value;
-
-    use super::*;
-
-    fn vectors(name: &str) -> Vec<Value> {
-        let all: Value = serde_json::from_str(include_str!("../../../../tests/vectors/fingerprint.json")).unwrap();
-        all[name].as_array().filter(|cases| !cases.is_empty()).unwrap().clone()
-    }
-
-    /// Writes the files of a machine in the test vectors.
-    fn build(root: &Path, files: &Value) {
-        for (name, content) in files.as_object().unwrap() {
-            let path = root.join(name);
-            fs::create_dir_all(path.parent().unwrap()).unwrap();
-            if let Some(link) = content["link"].as_str() {
-                symlink(root.join(link.trim_start_matches('/')), &path).unwrap();
-                continue;
-            }
-            fs::write(&path, content.as_str().or(content["text"].as_str()).unwrap()).unwrap();
-            let mode = content["mode"].as_str().unwrap_or("644");
-            let mode = u32::from_str_radix(mode, 8).unwrap();
-            fs::set_permissions(&path, fs::Permissions::from_mode(mode)).unwrap();
-        }
-    }
-
-    #[test]
-    fn a_machine_gets_the_fingerprint_of_the_shared_vectors() {
-        for case in &vectors("cases") {
-            let directory = tempfile::tempdir().unwrap();
-            let (root, state) = (directory.path().join("root"), directory.path().join("state"));
-            fs::create_dir_all(&state).unwrap();
-            build(&root, &case["files"]);
-            for (name, content) in case["state_dir"].as_object().into_iter().flatten() {
-                let text = content.as_str().map_or_else(|| content.to_string(), str::to_owned);
-                fs::write(state.join(name), text).unwrap();
-            }
-            let text = |member: &str| case[member].as_str().map(str::to_owned);
-            let typed = text("license_key").unwrap();
-            let license = License {
-                key: pasted::license_key(&typed).unwrap(),
-                typed: typed.into(),
-                product: text("product"),
-                instance: text("instance").unwrap_or_default(),
-                ..License::default()
-            };
-            let set = case["env"].as_object().into_iter().flatten();
-            let env: Variables = set
-                .map(|(name, text)| (name.clone(), text.as_str().unwrap().to_owned()))
-                .collect();
-            let machine = match env.find(variables::FINGERPRINT) {
-                Some(_) => Machine::identify(&license, None, &env, Some(&state)).unwrap(),
-                None => Machine::measured(
-                    &license,
-                    &env,
-                    Some(&state),
-                    Hardware::read(&root),
-                    &text("hostname").unwrap_or_default(),
-                ),
-            };
-            let name = &case["name"];
-            let found = (&*machine.fingerprint.value, machine.fingerprint.grade.name());
-            assert_eq!(
-                found,
-                (&*text("fingerprint").unwrap(), &*text("grade").unwrap()),
-                "{name}"
-            );
-            assert_eq!(machine.mark, text("mark"), "{name}");
-            machine.remember();
-            let entries = fs::read_dir(&state).unwrap().map(|entry| entry.unwrap().path());
-            let kept: BTreeMap<String, Value> = entries
-                .filter_map(|path| Some((path.file_name()?.to_str()?.to_owned(), path)))
-                .filter(|(name, _)| name.starts_with("machine-"))
-                .map(|(name, path)| (name, serde_json::from_slice(&fs::read(path).unwrap()).unwrap()))
-                .collect();
-            assert_eq!(serde_json::to_value(kept).unwrap(), case["remembered"], "{name}");
-        }
-    }
-
-    #[test]
-    fn windows_and_macos_get_the_fingerprint_of_the_shared_vectors() {
-        for case in vectors("platforms") {
-            let text = |member: &str| case[member].as_str().unwrap().to_owned();
-            let digits = text("smbios");
-            let bytes = (0..digits.len())
-                .step_by(2)
-                .map(|at| u8::from_str_radix(&digits[at..at + 2], 16).unwrap());
-            let hardware = Hardware::of_platform(system::PlatformIds {
-                id: Some(text("platform_id")),
-                firmware_tables: bytes.collect(),
-                ..system::PlatformIds::default()
-            });
-            let license = License {
-                key: text("license_key").into(),
-                ..License::default()
-            };
-            let machine = Machine::measured(&license, &Variables::default(), None, hardware, "");
-            assert_eq!(
-                (machine.fingerprint.value, machine.mark),
-                (text("fingerprint"), Some(text("mark"))),
-                "{}",
-                case["name"]
-            );
-        }
-    }
-
-    fn hardware_vectors(name: &str) -> Vec<Value> {
-        let all: Value = serde_json::from_str(include_str!("../../../../tests/vectors/hardware.json")).unwrap();
-        all[name].as_array().filter(|cases| !cases.is_empty()).unwrap().clone()
-    }
-
-    fn assert_header(case: &Value, hardware: Hardware) {
-        let set = case["env"].as_object().into_iter().flatten();
-        let env: Variables = set
-            .map(|(name, text)| (name.clone(), text.as_str().unwrap().to_owned()))
-            .collect();
-        let machine = match env.find(variables::FINGERPRINT) {
-            Some(_) => Machine::identify(&License::default(), None, &env, None).unwrap(),
-            None => Machine::measured(&License::default(), &env, None, hardware, "host"),
-        };
-        assert_eq!(
-            Parts::new(&machine.part_ids, "").header(),
-            case["header"],
-            "{}",
-            case["name"]
-        );
-    }
-
-    #[test]
-    fn linux_has_the_parts_of_the_shared_vectors() {
-        for case in hardware_vectors("cases") {
-            let root = tempfile::tempdir().unwrap();
-            build(root.path(), &case["files"]);
-            assert_header(&case, Hardware::read(root.path()));
-        }
-    }
-
-    #[test]
-    fn windows_and_macos_have_the_parts_of_the_shared_vectors() {
-        let bytes = |digits: &Value| {
-            let digits = digits.as_str().unwrap_or_default().replace(':', "");
-            let byte = |at: usize| u8::from_str_radix(&digits[at..at + 2], 16).unwrap();
-            (0..digits.len()).step_by(2).map(byte).collect::<Vec<u8>>()
-        };
-        let adapter = |row: &Value| system::Adapter {
-            kind: row["type"].as_u64().unwrap().try_into().unwrap(),
-            flags: row["flags"].as_u64().unwrap().try_into().unwrap(),
-            address: bytes(&row["address"]).try_into().unwrap(),
-        };
-        for case in hardware_vectors("platforms") {
-            let rows = case["adapters"].as_array().unwrap().iter();
-            let ids = system::PlatformIds {
-                id: case["platform_id"].as_str().map(str::to_owned),
-                is_of_board: case["system"] == "macos",
-                adapters: rows.filter(|row| row["length"] == 6).map(adapter).collect(),
-                firmware_tables: [vec![0; 8], vec![1, 24, 0, 0, 0, 0, 0, 0], bytes(&case["firmware_id"])].concat(),
-            };
-            assert_header(&case, Hardware::of_platform(ids));
-        }
-    }
-
-    #[test]
-    fn a_chosen_fingerprint_must_be_long_enough() {
-        let refused = Machine::chosen(&Given::option("hardware_id", Some(" 'short' ")).unwrap(), |_| false)
-            .err()
-            .unwrap()
-            .to_string();
-        assert!(refused.starts_with("hardware_id has 5 characters"), "{refused}");
-    }
 }

@@ -1,37 +1,95 @@
 //! The three parts by which a permit recognises its machine: the installed system, the board or disk, and the network
 //! adapter. They are measured at every start, and never read from a file of the client.
 
+use trust::PermitClaims;
+
 use crate::digest::{hex, sha256};
 
-/// The ids of the three parts.
-pub(crate) type PartIds = [Option<String>; 3];
+/// Ids that many machines have. New activations leave them out, but permits of release 0.3.0 can be bound to them.
+const PLACEHOLDERS: [&str; 6] = [
+    "vb1234-56789",
+    "sn: 000001",
+    "naa.5000000000000000",
+    "03000200040005000006000700080009",
+    "123456781234567890abcddeefaabbcc",
+    "785634123412785690abcddeefaabbcc",
+];
+const CANDIDATES_SENT_MAX: usize = 4;
+
+pub(super) fn is_placeholder(id: &str) -> bool {
+    PLACEHOLDERS.iter().any(|known| known.eq_ignore_ascii_case(id))
+}
+
+/// The ids that a machine has.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct PartIds {
+    /// For each part, starting with the preferred one.
+    pub(crate) present: [Vec<String>; 3],
+    /// Whether they are those of a container's host, and so make no new activation.
+    pub(crate) are_borrowed: bool,
+}
 
 #[derive(Debug, Clone)]
 pub(crate) struct Parts {
     hashes: [Option<String>; 3],
     /// Whether the only part is made of the fingerprint.
     pub(crate) is_chosen: bool,
+    /// For each part, the hashes of all ids that are present.
+    candidates: [Vec<String>; 3],
 }
 
 impl Parts {
     /// The parts of these ids; without any, the one part of the fingerprint.
     pub(crate) fn new(ids: &PartIds, hardware_id: &str) -> Self {
-        let hash = |n: usize| {
-            ids[n]
-                .as_ref()
-                .map(|id| hex(&sha256(format!("usher hardware v1\0{n}\0{id}"))[..16]))
-        };
-        let is_chosen = ids.iter().all(Option::is_none);
-        let hashes = if is_chosen {
-            [Some(trust::chosen_part(hardware_id)), None, None]
-        } else {
-            [0, 1, 2].map(hash)
-        };
-        Self { hashes, is_chosen }
+        let hash = |n: usize, id: &String| hex(&sha256(format!("usher hardware v1\0{n}\0{id}"))[..16]);
+        let first = [0, 1, 2].map(|n| Some(hash(n, ids.present[n].iter().find(|id| !is_placeholder(id))?)));
+        let is_chosen = ids.are_borrowed || first.iter().all(Option::is_none);
+        Self {
+            hashes: if is_chosen {
+                [Some(trust::chosen_part(hardware_id)), None, None]
+            } else {
+                first
+            },
+            is_chosen,
+            candidates: [0, 1, 2].map(|n| ids.present[n].iter().map(|id| hash(n, id)).collect()),
+        }
     }
 
-    pub(crate) fn each(&self) -> [Option<&str>; 3] {
-        self.hashes.each_ref().map(Option::as_deref)
+    /// The claim `hw` of a permit for these parts.
+    pub(crate) fn bound_to(&self, permit: &PermitClaims) -> [String; 3] {
+        trust::bound_hardware(permit.license.as_str(), self.hashes.each_ref().map(Option::as_deref))
+    }
+
+    /// The present parts that a permit names.
+    pub(crate) fn named_by(&self, permit: &PermitClaims) -> [Option<String>; 3] {
+        let bound = |part: &str| trust::bound_hardware(permit.license.as_str(), [Some(part), None, None]);
+        [0, 1, 2].map(|n| {
+            self.candidates[n]
+                .iter()
+                .find(|part| bound(part)[0] == permit.hardware[n])
+                .cloned()
+        })
+    }
+
+    /// The parts as a permit knows them, so that an added part changes nothing.
+    pub(crate) fn for_permit(&self, permit: &PermitClaims) -> Self {
+        let mut hashes = self.named_by(permit);
+        if hashes.iter().all(Option::is_none) {
+            return self.clone();
+        }
+        if !self.is_chosen && permit.hardware.iter().filter(|part| !part.is_empty()).count() > 1 {
+            hashes = [0, 1, 2].map(|n| hashes[n].take().or_else(|| self.hashes[n].clone()));
+        }
+        Self {
+            hashes,
+            is_chosen: false,
+            candidates: self.candidates.clone(),
+        }
+    }
+
+    /// Whether a permit is for this machine.
+    pub(crate) fn have(&self, permit: &PermitClaims) -> bool {
+        trust::is_same_machine(&permit.hardware, &self.for_permit(permit).bound_to(permit))
     }
 
     /// The text of the header `Usher-Hardware`.
@@ -39,7 +97,22 @@ impl Parts {
         if self.is_chosen {
             "chosen".to_owned()
         } else {
-            self.each().map(Option::unwrap_or_default).join(",")
+            self.hashes.clone().map(Option::unwrap_or_default).join(",")
         }
+    }
+
+    /// The text of the header `Usher-Hardware-Candidates`.
+    pub(crate) fn candidates(&self) -> Option<String> {
+        let listed = |parts: &Vec<String>| parts[..parts.len().min(CANDIDATES_SENT_MAX)].join(".");
+        (!self.is_chosen).then(|| self.candidates.each_ref().map(listed).join(","))
+    }
+
+    /// The headers that describe this machine.
+    pub(crate) fn headers(&self) -> Vec<(&'static str, String)> {
+        let candidates = self.candidates().map(|text| ("usher-hardware-candidates", text));
+        [("usher-hardware", self.header())]
+            .into_iter()
+            .chain(candidates)
+            .collect()
     }
 }

@@ -63,13 +63,13 @@ pub(crate) struct Transport {
 }
 
 impl Transport {
-    pub(crate) fn new(servers: Vec<Server>, ca_file: Option<PathBuf>, env: Variables) -> Self {
+    pub(crate) fn new(servers: Vec<Server>, ca_file: Option<PathBuf>, ca: Option<String>, env: Variables) -> Self {
         Self {
             kept: servers.iter().map(|_| None).collect(),
             servers,
             mark: None,
             first: 0,
-            tls: Tls::new(ca_file, &env),
+            tls: Tls::new(ca_file, ca, &env),
             env,
         }
     }

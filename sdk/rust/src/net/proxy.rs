@@ -134,7 +134,14 @@ impl Proxy {
 /// Whether an entry of `NO_PROXY` or of the system's exceptions covers the server.
 fn excepts(entry: &str, server: &Server) -> bool {
     let (entry, host) = (entry.trim().to_lowercase(), server.host.as_str());
-    if let Ok(range) = entry.parse::<IpNet>() {
+    // macOS leaves out the zeros of a range, as in `169.254/16`.
+    let padded = entry.split_once('/').map(|(start, bits)| {
+        format!(
+            "{start}{}/{bits}",
+            ".0".repeat(3_usize.saturating_sub(start.matches('.').count()))
+        )
+    });
+    if let Ok(range) = entry.parse::<IpNet>().or_else(|_| padded.unwrap_or_default().parse()) {
         return host.parse().is_ok_and(|address: IpAddr| range.contains(&address));
     }
     let name = entry
@@ -215,6 +222,8 @@ mod tests {
         for (entry, url, is_direct) in [
             ("10.0.0.0/8", "https://10.1.2.3", true),
             ("10.0.0.0/8", "https://11.1.2.3", false),
+            ("10/8", "https://10.1.2.3", true),
+            ("169.254/16", "https://169.253.2.3", false),
             ("10.*", "https://10.1.2.3", true),
             ("*.corp.example", "https://lic.corp.example", true),
             (".corp.example", "https://corp.example", true),

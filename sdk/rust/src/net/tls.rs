@@ -30,11 +30,13 @@ pub(super) struct Tls {
     /// The only CAs to trust, instead of the system's.
     ca_file: Option<PathBuf>,
     additions: Vec<PathBuf>,
+    /// The CA of the product file, in PEM. It is trusted in addition too.
+    ca: Option<String>,
     config: Option<Arc<ClientConfig>>,
 }
 
 impl Tls {
-    pub(super) fn new(ca_file: Option<PathBuf>, env: &Variables) -> Self {
+    pub(super) fn new(ca_file: Option<PathBuf>, ca: Option<String>, env: &Variables) -> Self {
         let additions = ADDITIONS.iter().filter_map(|name| env.get(name)).map(pasted::path);
         let hidden = LINUX_BUNDLES
             .iter()
@@ -43,6 +45,7 @@ impl Tls {
         Self {
             ca_file: ca_file.map(|path| std::path::absolute(&path).unwrap_or(path)),
             additions,
+            ca,
             config: None,
         }
     }
@@ -65,7 +68,12 @@ impl Tls {
             let more = self
                 .additions
                 .iter()
-                .flat_map(|path| certificates(path).unwrap_or_default());
+                .flat_map(|path| certificates(path).unwrap_or_default())
+                .chain(
+                    self.ca
+                        .iter()
+                        .flat_map(|pem| CertificateDer::pem_slice_iter(pem.as_bytes()).flatten()),
+                );
             let is_valid = |certificate: &CertificateDer<'_>| RootCertStore::empty().add(certificate.clone()).is_ok();
             let system = match more.filter(is_valid).collect::<Vec<_>>() {
                 more if more.is_empty() => Verifier::new(provider()),

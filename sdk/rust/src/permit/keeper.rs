@@ -4,25 +4,24 @@ use std::io;
 use std::net::TcpStream;
 use std::time::Duration;
 
-use serde_json::json;
-use ureq_proto::http::Method;
-
-use super::{HeldPermit, Permit, Stop, reactivation, schedule};
+use super::calls::{self, Check, NOT_NEWER};
+use super::{HeldPermit, Stop, reactivation, schedule};
 use crate::clock::{Clock, Reading};
 use crate::digest::chance;
-use crate::engine::{Progress, Shared};
 use crate::error::{Error, ErrorKind};
 use crate::exchange::Exchange;
 use crate::files::{KeptKey, PermitFiles, StoredPermit};
-use crate::net::{Sending, Transport};
+use crate::net::Transport;
+use crate::progress::{Progress, Shared};
 use crate::protocol::{Ending, PASS_OVER_SECONDS, Phase, SAVE_SECONDS, Standing, State, StateChange, UNSAVED_SECONDS};
 use crate::settings::KeySource;
 use crate::start::Start;
+use crate::warnings::warning;
 
 /// The only refusals that end a permit.
 const ENDING: [&str; 2] = [ACTIVATION_ENDED, "LICENSE_REVOKED"];
 const ACTIVATION_ENDED: &str = "ACTIVATION_ENDED";
-const NOT_NEWER: &str = "The permit is not a newer one of this license: it was replayed.";
+const FLOATING: &str = "floating";
 const ASK_FOR_KEY: &str =
     "The license server has no activation of this computer. Enter the license key to activate it again.";
 
@@ -31,6 +30,15 @@ pub(crate) struct NotStarted {
     pub(crate) error: Error,
     /// Whether an acquire with the key can still succeed.
     pub(crate) may_acquire: bool,
+}
+
+/// How the time on a permit has ended.
+#[derive(PartialEq, Eq)]
+pub(crate) enum Held {
+    /// The seat was released or is lost.
+    ToTheEnd,
+    /// The license has floating seats now, which the key can acquire. The application has not been told yet.
+    UntilFloating,
 }
 
 pub(crate) struct Keeper {
@@ -88,14 +96,20 @@ impl Keeper {
     }
 
     /// A keeper of a permit that an earlier run has stored.
-    pub(crate) fn resumed(stored: StoredPermit, start: &Start, exchange: &Exchange) -> Self {
-        let claims = &stored.held.permit.claims;
-        let has_changed =
-            claims.hardware != trust::bound_hardware(claims.license.as_str(), exchange.verifier.parts.each());
-        let now = exchange.clock.now();
-        let awaits_renewal = stored.held.permit.has_ended_by(stored.held.mark.reached_by(&now));
-        let mut keeper = Self::new(stored.held.clone(), Some(stored), start);
-        if has_changed || awaits_renewal || keeper.held.mark.is_set_back(&now) {
+    pub(crate) fn resumed(stored: &StoredPermit, start: &Start, exchange: &Exchange) -> Self {
+        let (own, now) = (stored.adopted(), exchange.clock.now());
+        let StoredPermit { held, tried, .. } = own.as_ref().unwrap_or(stored);
+        let claims = &held.permit.claims;
+        let has_changed = claims.hardware != exchange.verifier.parts.for_permit(claims).bound_to(claims);
+        let is_doubtful =
+            has_changed || held.permit.has_ended_by(held.mark.reached_by(&now)) || held.mark.is_set_back(&now);
+        let since_attempt = tried.map(|wall| (now.wall - wall).abs());
+        let is_entered = start.kept_key.is_some();
+        let is_due = is_doubtful
+            || is_entered
+            || schedule::is_due_at_start(held.permit.check_every(), held.age(&now), since_attempt);
+        let mut keeper = Self::new(held.clone(), own.clone(), start);
+        if is_due {
             keeper.check_age = f64::NEG_INFINITY;
         }
         keeper
@@ -138,15 +152,23 @@ impl Keeper {
     }
 
     /// Holds the seat until it is released or has ended.
-    pub(crate) fn run(mut self, exchange: &mut Exchange, shared: &Shared) -> Ending {
+    pub(crate) fn run(mut self, exchange: &mut Exchange, shared: &Shared) -> Held {
         // A permit needs no token file, so another process may own it.
         shared.close(Ending::Confirmed);
         self.count(&shared.clock.now());
         self.publish(shared, None, &shared.clock.now());
-        if let Err(error) = self.hold(exchange, shared) {
-            self.publish(shared, Some(error), &shared.clock.now());
+        match self.hold(exchange, shared) {
+            Err(error)
+                if error.end_reason() == Some(FLOATING)
+                    && shared.progress().release_within.is_none()
+                    && self.has_key(&exchange.license_key) =>
+            {
+                return Held::UntilFloating;
+            }
+            Err(error) => self.publish(shared, Some(error), &shared.clock.now()),
+            Ok(()) => {}
         }
-        Ending::Confirmed
+        Held::ToTheEnd
     }
 
     fn hold(&mut self, exchange: &mut Exchange, shared: &Shared) -> Result<(), Error> {
@@ -154,11 +176,12 @@ impl Keeper {
         loop {
             let mut now = shared.clock.now();
             self.count(&now);
-            let (is_last, may_check) = {
+            let (is_last, may_check, refresh) = {
                 let progress = shared.progress();
-                (is_closing(&progress), progress.may_check())
+                (is_closing(&progress), progress.may_check(), progress.refreshes.wanted())
             };
-            if is_last || self.held.age(&now) >= self.sync_age || self.check_in(&now) <= 0.0 {
+            let is_wanted = is_last || refresh.is_some();
+            if is_wanted || self.held.age(&now) >= self.sync_age || self.check_in(&now) <= 0.0 {
                 self.sync(&shared.clock)?;
                 now = shared.clock.now();
                 // An active seat is lost only after the servers were asked.
@@ -166,8 +189,9 @@ impl Keeper {
                     self.publish(shared, None, &now);
                 }
             }
-            if may_check && (is_last || self.check_in(&now) <= 0.0) {
+            if may_check && (is_wanted || self.check_in(&now) <= 0.0) {
                 self.check(exchange, shared)?;
+                shared.change(|progress| progress.refreshes.answer(refresh, self.failure.clone()));
                 if is_closing(&shared.progress()) {
                     return Ok(());
                 }
@@ -176,7 +200,8 @@ impl Keeper {
             } else {
                 let due = self.check_in(&now).min(self.sync_age - self.held.age(&now));
                 shared.progress().standing.permit = Some(self.held.clone());
-                drop(shared.wait_until(shared.clock.slice(due), is_closing));
+                let has_work = |progress: &Progress| is_closing(progress) || progress.refreshes.wanted().is_some();
+                drop(shared.wait_until(shared.clock.slice(due), has_work));
             }
         }
     }
@@ -211,6 +236,9 @@ impl Keeper {
     }
 
     fn check(&mut self, exchange: &mut Exchange, shared: &Shared) -> Result<(), Error> {
+        self.stored
+            .iter()
+            .for_each(|stored| stored.file.note_attempt(&shared.clock.now()));
         let failure = match self.round(exchange, shared, self.timeout) {
             Ok(()) => None,
             Err(Failure::Ended(error)) => return Err(error),
@@ -244,7 +272,7 @@ impl Keeper {
             Err(error) if error.is_activation_lost() && self.announced != State::Idle => {
                 self.activate_again(exchange, shared).map_err(|failure| {
                     if shared.progress().may_check() && !std::mem::replace(&mut self.has_asked_for_key, true) {
-                        log::warn!("{ASK_FOR_KEY} {}", failure.message());
+                        warning!("{ASK_FOR_KEY} {}", failure.message());
                     }
                     error
                 })
@@ -261,7 +289,7 @@ impl Keeper {
             }
             Err(error) if error.is_refusal() && ENDING.contains(&error.code()) => {
                 if error.code() == ACTIVATION_ENDED {
-                    self.forget_kept_key(exchange, &shared.clock.now());
+                    self.forget_kept_key(error.end_reason(), exchange, &shared.clock.now());
                 }
                 self.stored
                     .iter()
@@ -295,6 +323,10 @@ impl Keeper {
 
     /// Whether the key of the start is that of the permit, and neither has been deleted since.
     fn may_use(&self, key: &str) -> bool {
+        self.has_key(key) && !self.stored.iter().any(|stored| stored.file.is_gone())
+    }
+
+    fn has_key(&self, key: &str) -> bool {
         let has_key = match self.source {
             KeySource::Given | KeySource::Trial => true,
             KeySource::Kept => self
@@ -304,44 +336,50 @@ impl Keeper {
                 .is_some_and(|kept| *kept == key),
             KeySource::Missing => false,
         };
-        has_key
-            && self
-                .stored
-                .iter()
-                .all(|stored| stored.is_of(key) && !stored.file.is_gone())
+        has_key && self.stored.iter().all(|stored| stored.is_of(key))
     }
 
     /// Deletes the kept key if a person has ended the activation, so that the next start does not undo that.
-    fn forget_kept_key(&mut self, exchange: &mut Exchange, now: &Reading) {
+    fn forget_kept_key(&mut self, reason: Option<&str>, exchange: &mut Exchange, now: &Reading) {
         let (Some(kept), Some(stored)) = (&self.kept_key, &self.stored) else {
             return;
         };
-        let Some(key) = kept.read().filter(|key| stored.is_of(key) && self.held.has_time(now)) else {
+        let Some(key) = kept.read().filter(|key| stored.is_of(key)) else {
             return;
         };
-        let (body, timeout) = (json!({"license_key": *key}), Duration::from_secs_f64(self.timeout));
-        let sending = Sending::new(Method::POST, "/api/v1/activations/list", Some(&body), timeout);
-        let listed = exchange
-            .transport
-            .round(|transport, index, _| transport.ask(index, &sending));
-        // The license may have moved to a floating plan.
-        if listed.is_err_and(|error| error.code() == "FORBIDDEN") {
-            return;
-        }
-        self.has_forgotten_key = true;
-        if let Err(error) = kept.forget() {
-            log::warn!("{error}");
+        let timeout = Duration::from_secs_f64(self.timeout);
+        let list = |transport: &mut Transport, index, _| calls::list(transport, index, timeout, (&key, None));
+        self.has_forgotten_key = match reason {
+            Some(reason) => !matches!(reason, "freed" | FLOATING),
+            // Servers before 0.4.0 give none. An activation frees itself only after its permit has run out, and a license
+            // without a list may have moved to a floating plan.
+            None => {
+                self.held.has_time(now)
+                    && !exchange
+                        .transport
+                        .round(list)
+                        .is_err_and(|error| error.code() == "FORBIDDEN")
+            }
+        };
+        if self.has_forgotten_key
+            && let Err(error) = kept.forget()
+        {
+            warning!("{error}");
         }
     }
 
     fn ask(&self, exchange: &mut Exchange, shared: &Shared, pass_over: f64) -> Result<HeldPermit, Error> {
-        let (old, verifier) = (&self.held.permit, &exchange.verifier);
-        let body = json!({"permit": old.text, "hardware_id": verifier.hardware_id, "client": exchange.facts});
-        let headers = verifier.headers();
         let may_send = |socket: &TcpStream| {
             let mut progress = shared.progress();
             progress.heartbeat = socket.try_clone().ok();
             progress.may_check()
+        };
+        let check = Check {
+            last: &self.held.permit,
+            verifier: &exchange.verifier,
+            facts: &exchange.facts,
+            clock: &shared.clock,
+            may_send: &may_send,
         };
         exchange
             .transport
@@ -354,23 +392,12 @@ impl Keeper {
                 } else {
                     self.timeout
                 };
-                let sending = Sending {
-                    headers: &headers,
-                    may_send: &may_send,
-                    ..Sending::new(
-                        Method::POST,
-                        "/api/v1/activations/check",
-                        Some(&body),
-                        Duration::from_secs_f64(timeout),
-                    )
-                };
                 let sent = shared.clock.now();
-                let answer = transport.ask(index, &sending).map_err(Error::about_permit)?;
-                let new = Permit::from_answer(&answer, verifier, shared.clock.now().wall)?;
-                if new.claims.license != old.claims.license || !new.is_newer_than(old) {
-                    return Err(Error::signature(NOT_NEWER));
-                }
-                Ok(HeldPermit::granted(new, &sent).replacing(old))
+                let new = check.make(transport, index, Duration::from_secs_f64(timeout))?;
+                Ok(new.map_or_else(
+                    || self.held.clone(),
+                    |new| HeldPermit::granted(new, &sent).replacing(check.last),
+                ))
             })
     }
 
@@ -461,6 +488,7 @@ impl Keeper {
             progress.permit_file = self.stored.as_ref().map(|stored| stored.file.clone());
             progress.started.get_or_insert(Ok(()));
             progress.announce(change.filter(|_| progress.release_within.is_none()));
+            progress.announce_terms(now);
         });
     }
 }

@@ -1,5 +1,6 @@
 //! Replays the lives of `sdk/spec/lives.py`. `sdk/spec/traces.md` has their format.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 
@@ -9,9 +10,10 @@ use trust::{PermitClaims, Seconds, Seq, UnixSeconds};
 use super::{HeldPermit, Permit};
 use crate::allowance::Display;
 use crate::clock::Reading;
+use crate::machine::{PartIds, Parts};
 use crate::protocol::UNSAVED_SECONDS;
 
-fn permit(said: &Value) -> Permit {
+pub(crate) fn permit(said: &Value) -> Permit {
     let time = |name: &str| said[name].as_u64().map(UnixSeconds::new);
     let claims = PermitClaims {
         cluster: "clu_a".parse().unwrap(),
@@ -30,6 +32,8 @@ fn permit(said: &Value) -> Permit {
         ends_at: None,
         updates_until: None,
         is_trial: said["trial"] == true,
+        is_for_all_accounts: false,
+        nonce: None,
         entitlements: [].into(),
     };
     Permit {
@@ -51,14 +55,40 @@ fn after(step: &Value, file: Option<HeldPermit>, now: &Reading) -> Option<HeldPe
     let mut held = file.filter(|_| step.get("deleted").is_none())?;
     match step.get("stopped") {
         Some(code) => held.stopped = serde_json::from_value(code.clone()).unwrap(),
+        None if step.get("saved").is_none() => {}
         None => held.mark = held.counted(now).covering(UNSAVED_SECONDS),
     }
     Some(held)
 }
 
+/// The header of a check, if the permit is for this hardware.
+fn presented(step: &Value) -> Option<String> {
+    let mut claims = permit(&json!({"seq": 0, "iat": 0})).claims;
+    claims.hardware = serde_json::from_value(step["hw"].clone()).unwrap();
+    let present = serde_json::from_value(step["ids"].clone()).unwrap();
+    let parts = Parts::new(
+        &PartIds {
+            present,
+            are_borrowed: false,
+        },
+        "",
+    );
+    parts.have(&claims).then(|| parts.for_permit(&claims).header())
+}
+
 fn replay(life: &Value) {
-    let mut file = None;
+    let (mut file, mut shared, mut account, mut others) = (None, None, 0, BTreeMap::new());
     for step in life["steps"].as_array().unwrap() {
+        if step.get("hw").is_some() {
+            assert!(json!(presented(step)) == step["then"], "seed {}: {step}", life["seed"]);
+            continue;
+        }
+        if let Some(next) = step["account"].as_u64() {
+            others.insert(std::mem::replace(&mut account, next), file);
+            file = others.get(&next).unwrap_or(&shared).clone();
+        } else if step.get("shared").is_some() {
+            shared.clone_from(&file);
+        }
         let now = Reading {
             wall: step["now"][0].as_f64().unwrap(),
             boot: step["now"][1].as_f64().unwrap(),

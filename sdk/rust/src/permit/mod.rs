@@ -3,9 +3,10 @@
 //! This file has the permit and its time. `schedule` calculates when to check, and `keeper` runs on the seat's thread in
 //! the place of the session protocol.
 
+pub(crate) mod calls;
 mod keeper;
 #[cfg(test)]
-mod lives;
+pub(crate) mod lives;
 mod reactivation;
 mod schedule;
 
@@ -13,14 +14,20 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use trust::{PermitClaims, PermitExpectations, UnixSeconds};
+use trust::{PermitClaims, PermitExpectations, UnixSeconds, VerifyError};
 
-pub(crate) use self::keeper::{Keeper, NotStarted};
+pub(crate) use self::keeper::{Held, Keeper, NotStarted};
 use crate::allowance::{self, Display, EPOCH_SHIFT, Verifier};
-use crate::clock::{Reading, minute, seconds};
+use crate::clock::{Reading, day, minute, seconds};
+use crate::digest::{hex, random};
 use crate::error::{Error, ErrorKind};
 use crate::protocol::Mark;
 use crate::release_date::ReleaseDate;
+
+/// The value of `Usher-Nonce` for one call.
+pub(crate) fn new_nonce() -> String {
+    hex(&random::<16>())
+}
 
 /// A verified permit.
 pub(crate) struct Permit {
@@ -83,6 +90,15 @@ impl Permit {
         Self::verify(text.to_owned(), chain, display, verifier, allowance::whole(now))
     }
 
+    /// The same for the answer to a call with this `Usher-Nonce`.
+    pub(crate) fn from_call(answer: &Value, verifier: &Verifier, now: f64, nonce: &str) -> Result<Self, Error> {
+        let permit = Self::from_answer(answer, verifier, now)?;
+        if permit.claims.nonce.as_ref().is_some_and(|repeated| repeated != nonce) {
+            return Err(Error::signature("The permit answers another request: it was replayed."));
+        }
+        Ok(permit)
+    }
+
     pub(crate) fn verify(
         text: String,
         chain: Vec<String>,
@@ -96,10 +112,13 @@ impl Permit {
         let expectations = PermitExpectations {
             now,
             product: verifier.product.as_ref(),
-            hardware: Some(verifier.parts.each()),
+            hardware: None,
         };
         let claims = trust::verify_permit(&text, &chain, roots, &expectations);
         let claims = claims.map_err(|error| allowance::explained(&error))?;
+        if !verifier.parts.have(&claims) {
+            return Err(allowance::explained(&VerifyError::WrongHardware));
+        }
         Ok(Self {
             claims,
             text,
@@ -158,7 +177,8 @@ impl Permit {
                 "Connect to the license server once.",
             );
         };
-        self.ended(&format!("ended at {}", minute(seconds(end.get()))))
+        self.ended(&format!("ended on {}", day(seconds(end.get()))))
+            .with_date(seconds(end.get()))
     }
 
     /// The error of a license or a trial that has ended.

@@ -4,9 +4,9 @@ use std::net::TcpStream;
 
 use super::HeldPermit;
 use crate::digest::{hex, random};
-use crate::engine::Shared;
 use crate::error::Error;
 use crate::exchange::{Exchange, Reply};
+use crate::progress::Shared;
 use crate::protocol::{Call, Outcome, Request};
 
 /// Makes one round of acquires with the key of the start. Fails with a refusal or the last server's error.

@@ -5,6 +5,7 @@
 
 mod answers;
 mod backoff;
+mod granted;
 #[cfg(test)]
 mod laws;
 mod mark;
@@ -16,6 +17,7 @@ mod standing;
 mod traces;
 mod waiting;
 
+pub(crate) use granted::{Included, Terms};
 pub(crate) use mark::{Jump, Mark};
 pub(crate) use messages::{Action, Call, Deleted, Ending, HeldLoan, Kept, Missed, Outcome, Queued, Request};
 use rounds::Rounds;
@@ -207,6 +209,13 @@ impl Protocol {
             self.save(now);
         }
         self.take_actions()
+    }
+
+    /// The application wants the present terms, so the next call is due now.
+    pub(crate) fn hurry(&mut self, now: &Reading) {
+        if self.standing.phase == Phase::Holding {
+            self.due = self.due.map(|_| now.boot);
+        }
     }
 
     /// The application releases the seat and waits up to `budget` seconds.

@@ -47,7 +47,8 @@ impl fmt::Display for State {
 
 /// A change of a seat's state.
 ///
-/// In the grace, a change of the cause is reported too: the server begins to refuse a seat, or stops answering.
+/// In the grace, a change of the cause is reported too: the server begins to refuse a seat, or stops answering. Other
+/// terms, such as a new plan, are reported as a change from a state to the same state.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct StateChange {
@@ -178,6 +179,13 @@ impl Standing {
     /// The last error. One server that is down does not hide the refusal of the others.
     pub(super) fn cause(&self) -> Option<&Error> {
         self.present_refusal().or(self.error.as_ref())
+    }
+
+    /// Why the last round of calls gave no token.
+    pub(crate) fn failure(&self) -> Option<Error> {
+        self.cause()
+            .filter(|_| self.is_failing || self.refusal.is_some())
+            .cloned()
     }
 
     /// Whether the stored token stays until a server has confirmed the release.

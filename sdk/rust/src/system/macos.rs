@@ -65,7 +65,8 @@ pub(crate) fn proxy_settings() -> ProxySettings {
     let list = value("ExceptionsList").and_then(|list| list.downcast::<CFArray>());
     // SAFETY: the items of a property list are Core Foundation objects, which the list keeps alive.
     let item = |item| text(unsafe { CFType::wrap_under_get_rule(item) });
-    let exceptions: Vec<String> = list.iter().flat_map(CFArray::get_all_values).filter_map(item).collect();
+    let mut exceptions: Vec<String> = list.iter().flat_map(CFArray::get_all_values).filter_map(item).collect();
+    exceptions.extend((number("ExcludeSimpleHostnames") == Some(1)).then(|| "<local>".to_owned()));
     ProxySettings {
         http: proxy("HTTP"),
         https: proxy("HTTPS"),

@@ -13,11 +13,13 @@ pub(crate) use macos::{boot_id, platform_ids, proxy_settings};
 #[cfg(unix)]
 pub use unix::spawn;
 #[cfg(unix)]
-pub(crate) use unix::{host_name, name, seconds_since_boot, user_name};
+pub(crate) use unix::{hand_over, host_name, is_of_administrator, name, seconds_since_boot, user_name};
 #[cfg(windows)]
 pub use windows::spawn;
 #[cfg(windows)]
-pub(crate) use windows::{boot_id, host_name, name, platform_ids, proxy_settings, seconds_since_boot};
+pub(crate) use windows::{
+    boot_id, host_name, is_of_administrator, name, platform_ids, proxy_settings, seconds_since_boot,
+};
 
 /// What macOS and Windows have instead of the files of Linux.
 #[derive(Debug, Default)]
@@ -72,3 +74,7 @@ pub(crate) fn proxy_settings() -> ProxySettings {
 pub(crate) const fn user_name() -> Option<String> {
     None
 }
+
+/// On Windows, a new file gets the permissions of its directory.
+#[cfg(windows)]
+pub(crate) const fn hand_over(_: &std::fs::File, _: &std::path::Path) {}

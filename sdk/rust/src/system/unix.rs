@@ -1,8 +1,13 @@
 //! Linux and macOS.
 
-use std::ffi::{CStr, c_char, c_void};
+use std::ffi::{CStr, CString, c_char, c_void};
+use std::fs::File;
 use std::io;
 use std::mem::zeroed;
+use std::os::fd::AsRawFd;
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, fchown};
+use std::path::Path;
 use std::sync::Once;
 use std::thread::{Builder, JoinHandle};
 use std::time::Duration;
@@ -63,6 +68,45 @@ pub(crate) fn user_name() -> Option<String> {
             &raw mut found,
         );
         (!found.is_null()).then(|| CStr::from_ptr(entry.pw_name).to_string_lossy().into_owned())
+    }
+}
+
+/// Whether root owns this file, and no other account may write it.
+pub(crate) fn is_of_administrator(path: &Path) -> bool {
+    path.metadata()
+        .is_ok_and(|file| file.uid() == 0 && file.mode() & 0o022 == 0)
+}
+
+/// Gives what root has just created to the owner of its directory, so that one start with sudo locks nobody out.
+pub(crate) fn hand_over(created: &File, path: &Path) {
+    // SAFETY: it takes no arguments.
+    if unsafe { libc::geteuid() } != 0 {
+        return;
+    }
+    let owner = || {
+        let parent = File::options()
+            .read(true)
+            .custom_flags(libc::O_DIRECTORY)
+            .open(path.parent()?)
+            .ok()?;
+        let name = CString::new(path.file_name()?.as_bytes()).ok()?;
+        // SAFETY: both descriptors are open, the name ends with a zero, and the calls only write to the results.
+        let is_inside = unsafe {
+            let (mut named, mut open): (libc::stat, libc::stat) = (zeroed(), zeroed());
+            libc::fstatat(
+                parent.as_raw_fd(),
+                name.as_ptr(),
+                &raw mut named,
+                libc::AT_SYMLINK_NOFOLLOW,
+            ) == 0
+                && libc::fstat(created.as_raw_fd(), &raw mut open) == 0
+                && (named.st_dev, named.st_ino) == (open.st_dev, open.st_ino)
+        };
+        // The path may lead elsewhere by now.
+        parent.metadata().ok().filter(|_| is_inside)
+    };
+    if let Some(owner) = owner() {
+        let _ = fchown(created, Some(owner.uid()), Some(owner.gid()));
     }
 }
 

@@ -1,12 +1,19 @@
 //! Windows.
 
 use std::io;
+use std::os::windows::ffi::OsStrExt;
+use std::path::Path;
 use std::ptr::null_mut;
 use std::thread::{Builder, JoinHandle};
 use std::time::Duration;
 
+use windows_sys::Win32::Foundation::LocalFree;
 use windows_sys::Win32::NetworkManagement::IpHelper::{
     FreeMibTable, GetIfTable2Ex, MIB_IF_ROW2, MibIfTableNormal, MibIfTableNormalWithoutStatistics,
+};
+use windows_sys::Win32::Security::Authorization::{GetNamedSecurityInfoW, SE_FILE_OBJECT};
+use windows_sys::Win32::Security::{
+    IsWellKnownSid, OWNER_SECURITY_INFORMATION, WinBuiltinAdministratorsSid, WinLocalSystemSid,
 };
 use windows_sys::Win32::System::LibraryLoader::{
     GET_MODULE_HANDLE_EX_FLAG_FROM_ADDRESS, GET_MODULE_HANDLE_EX_FLAG_PIN, GetModuleHandleExW,
@@ -40,6 +47,34 @@ pub(crate) fn host_name() -> String {
     // SAFETY: the call writes at most `length` units.
     unsafe { GetComputerNameExW(ComputerNameDnsHostname, buffer.as_mut_ptr(), &raw mut length) };
     until_zero(buffer)
+}
+
+/// Whether the system or the group of administrators owns this file.
+pub(crate) fn is_of_administrator(path: &Path) -> bool {
+    let name: Vec<u16> = path.as_os_str().encode_wide().chain([0]).collect();
+    let (mut owner, mut found, none) = (null_mut(), null_mut(), null_mut());
+    // SAFETY: the name ends with a zero. On success, `owner` points into `found`, which is freed after its last use.
+    unsafe {
+        let wanted = OWNER_SECURITY_INFORMATION;
+        if GetNamedSecurityInfoW(
+            name.as_ptr(),
+            SE_FILE_OBJECT,
+            wanted,
+            &raw mut owner,
+            null_mut(),
+            none,
+            none,
+            &raw mut found,
+        ) != 0
+        {
+            return false;
+        }
+        let is_known = [WinLocalSystemSid, WinBuiltinAdministratorsSid]
+            .into_iter()
+            .any(|kind| IsWellKnownSid(owner, kind) != 0);
+        LocalFree(found);
+        is_known
+    }
 }
 
 /// The system's name and version.

@@ -101,7 +101,11 @@ impl Ledger {
                 machine.hardware = hardware(request, machine.is_trial);
                 self.permit(&machine, now)
             }
-            ("check", None) => problem(410, "ACTIVATION_ENDED"),
+            ("check", None) => {
+                let (status, mut problem) = problem(410, "ACTIVATION_ENDED");
+                problem["reason"] = "deactivated".into();
+                (status, problem)
+            }
             ("deactivate", None) => (200, json!({"deactivated": false})),
             ("deactivate", Some(at)) if !self.machines[at].is_trial => {
                 self.machines.remove(at);
@@ -152,6 +156,8 @@ impl Ledger {
             ends_at: trial_end.map(UnixSeconds::new),
             updates_until: self.updates_until.filter(|_| !machine.is_trial),
             is_trial: machine.is_trial,
+            is_for_all_accounts: false,
+            nonce: None,
             entitlements: self.entitlements.clone(),
         };
         let (permit, certificate) = match claims.expires_at {
@@ -164,7 +170,9 @@ impl Ledger {
         match permit {
             Ok(permit) => (
                 200,
-                json!({"permit": permit, "chain": [certificate], "plan": {"name": "Pro"}}),
+                json!({"permit": permit, "chain": [certificate], "plan": {"name": "Pro"},
+                    "license": {"licensee": (!machine.is_trial).then_some("Example Customer")},
+                    "seats": (!machine.is_trial).then(|| json!({"limit": self.pool.seats, "in_use": self.listed().len()}))}),
             ),
             Err(_) => problem(500, "INTERNAL"),
         }

@@ -79,6 +79,19 @@ impl FakeUsher {
             .acquire_timeout(Duration::from_millis(1))
     }
 
+    /// The text for [`Options::product_file`]. Its variables have the prefix `FAKE`.
+    pub fn product_file(&self) -> String {
+        let ledger = &self.served().ledger;
+        let file = serde_json::json!({
+            "product": Self::PRODUCT,
+            "urls": [format!("http://{}", self.address)],
+            "variable_prefix": "FAKE",
+            "root": ledger.root.parse::<serde_json::Value>().ok(),
+            "trial_key": ledger.offline_for.map(|_| TRIAL_KEY),
+        });
+        file.to_string()
+    }
+
     /// Where the server listens.
     pub const fn address(&self) -> SocketAddr {
         self.address

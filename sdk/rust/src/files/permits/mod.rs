@@ -1,5 +1,8 @@
 //! The files of permits. Every process of an application reads and writes them, each change under a short lock.
 
+mod shared;
+mod unverified;
+
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::{self, ErrorKind};
@@ -10,14 +13,17 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::value::to_raw_value;
 
+pub(crate) use self::unverified::has_permit_of;
 use super::store::{StateName, StoredMark, lock_briefly};
 use super::{canonical, latest_codes, private};
 use crate::allowance::{Display, Verifier};
 use crate::clock::Reading;
+use crate::digest::{hex, random};
 use crate::error::Error;
 use crate::machine::License;
 use crate::permit::{HeldPermit, Permit, Rank, Stop};
 use crate::protocol::{Jump, Mark};
+use crate::warnings::warning;
 
 /// A close waits for a check at most once in this time.
 const WAIT_EVERY_SECONDS: f64 = 86_400.0;
@@ -39,6 +45,8 @@ struct Body {
     return_codes: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     stopped: Option<Stop>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    tried: Option<f64>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -60,6 +68,8 @@ struct StoredDisplay {
 #[derive(Clone)]
 pub(crate) struct PermitFiles {
     directory: PathBuf,
+    /// The directory for all accounts.
+    system: PathBuf,
     verifier: Arc<Verifier>,
 }
 
@@ -82,57 +92,78 @@ pub(crate) struct StoredPermit {
     waited: Option<f64>,
     /// The codes of the requests that imported files have answered.
     pub(crate) return_codes: Vec<String>,
+    /// When the last round of checks began, on the wall clock.
+    pub(crate) tried: Option<f64>,
+    /// Whether it is still only in the directory for all accounts.
+    is_shared: bool,
 }
 
 fn key_hash(key: &str) -> String {
     StateName::new(["permit key", key, "", ""]).stem
 }
 
+fn usual_stem(permit: &Permit) -> String {
+    StateName::new([
+        "permit",
+        permit.claims.license.as_str(),
+        permit.claims.activation.as_str(),
+        "",
+    ])
+    .stem
+}
+
+fn stems(directory: &Path) -> impl Iterator<Item = String> + use<> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
+    let stems = names.filter_map(|name| {
+        let (kind, stem) = name.strip_suffix(".json")?.split_once('-')?;
+        [VALID, STOPPED].contains(&kind).then(|| stem.to_owned())
+    });
+    stems.collect::<BTreeSet<_>>().into_iter()
+}
+
 impl PermitFiles {
-    pub(crate) fn new(directory: &Path, verifier: &Verifier) -> Self {
+    pub(crate) fn new(directory: &Path, system: PathBuf, verifier: &Verifier) -> Self {
         Self {
             directory: directory.to_owned(),
+            system,
             verifier: Arc::new(verifier.clone()),
         }
     }
 
     /// The permits that verify and have not ended, starting with the one that was issued last. Stopped ones come last.
     pub(crate) fn all(&self) -> Vec<StoredPermit> {
-        let mut permits: Vec<_> = self.files().filter_map(|file| file.read().ok()).collect();
-        permits.retain(|stored| !self.has_ended(&stored.held.permit));
+        let mut permits: Vec<_> = self.own().collect();
+        self.add_shared(&mut permits);
         permits.sort_by_key(|StoredPermit { held, .. }| {
             (held.stopped.is_some(), std::cmp::Reverse(held.permit.claims.issued_at))
         });
         permits
     }
 
-    /// Whether this key has permits here, all of which are for other machines.
-    pub(crate) fn is_of_other_hardware(&self, key: &str) -> bool {
-        let (key, parts) = (key_hash(key), self.verifier.parts.each());
-        let found: Vec<bool> = self
-            .files()
-            .flat_map(|file| [VALID, STOPPED].map(|kind| file.body::<Body>(kind)))
-            .filter_map(|body| trust::read_permit_unverified(&body.ok().filter(|body| body.key == key)?.permit).ok())
-            .map(|said| trust::is_same_machine(&said.hardware, &trust::bound_hardware(said.license.as_str(), parts)))
-            .collect();
-        !found.is_empty() && !found.contains(&true)
+    /// This account's permits that verify and have not ended.
+    fn own(&self) -> impl Iterator<Item = StoredPermit> {
+        let permits = stems(&self.directory).filter_map(|stem| self.file(&stem).read().ok());
+        permits.filter(|stored| !self.has_ended(&stored.held.permit))
     }
 
-    fn files(&self) -> impl Iterator<Item = PermitFile> {
-        let entries = fs::read_dir(&self.directory).into_iter().flatten().flatten();
-        let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
-        let stems = names.filter_map(|name| {
-            let (kind, stem) = name.strip_suffix(".json")?.split_once('-')?;
-            [VALID, STOPPED].contains(&kind).then(|| stem.to_owned())
-        });
-        stems.collect::<BTreeSet<_>>().into_iter().map(|stem| self.file(&stem))
+    /// The file for a permit of this license.
+    fn file_for(&self, permit: &Permit) -> PermitFile {
+        if let Some(known) = self.own().find(|stored| stored.is_of_license(permit)) {
+            return known.file;
+        }
+        let usual = self.file(&usual_stem(permit));
+        // Accounts that share the directory must not replace each other's files.
+        if usual.is_forbidden() {
+            self.file(&hex(&random::<16>()))
+        } else {
+            usual
+        }
     }
 
     /// The stored permit of the same license.
     pub(crate) fn find(&self, permit: &Permit) -> Option<StoredPermit> {
-        self.all()
-            .into_iter()
-            .find(|stored| stored.held.permit.claims.license == permit.claims.license)
+        self.all().into_iter().find(|stored| stored.is_of_license(permit))
     }
 
     /// Stores a permit that `license` has acquired or imported, unless the file has one that is at least as new. Returns
@@ -143,21 +174,11 @@ impl PermitFiles {
         license: &License,
         code: Option<String>,
     ) -> (StoredPermit, Result<(), Error>) {
-        let claims = &held.permit.claims;
-        let named =
-            || self.file(&StateName::new(["permit", claims.license.as_str(), claims.activation.as_str(), ""]).stem);
-        let file = self.find(&held.permit).map_or_else(named, |stored| stored.file);
+        let file = self.file_for(&held.permit);
         // The lock needs the directory. If it cannot be created, the write says why.
         let _ = private::make_parent(&file.path(VALID));
         file.locked(|found| {
-            let mut stored = found.unwrap_or_else(|_| StoredPermit {
-                file: file.clone(),
-                held: held.clone(),
-                key: String::new(),
-                prefix: license.prefix().to_owned(),
-                waited: None,
-                return_codes: Vec::new(),
-            });
+            let mut stored = found.unwrap_or_else(|_| StoredPermit::new(file.clone(), held.clone(), license));
             if held.permit.is_newer_than(&stored.held.permit) {
                 stored.held = held.replacing(&stored.held.permit);
             }
@@ -227,7 +248,7 @@ impl PermitFile {
             if !found.is_ok_and(|stored| stored.held.permit.is_newer_than(ended)) {
                 let recorded = self.files.record_end(ended, ended.claims.activation.as_str());
                 if let Err(error) = self.erase().and(recorded) {
-                    log::warn!("The permit cannot be deleted: {error}");
+                    warning!("The permit cannot be deleted: {error}");
                 }
             }
         });
@@ -252,6 +273,20 @@ impl PermitFile {
                 .is_ok()
             })
         })
+    }
+
+    /// Records that a round of checks begins, so that starts in the next minutes make none.
+    pub(crate) fn note_attempt(&self, now: &Reading) {
+        let tried = Some(now.wall);
+        if let Err(error) = self.locked(|found| StoredPermit { tried, ..found? }.write()) {
+            log::debug!("The time of the check is not saved: {error}");
+        }
+    }
+
+    /// Whether the file is that of another account.
+    fn is_forbidden(&self) -> bool {
+        self.body::<Body>(VALID)
+            .is_err_and(|error| error.kind() == ErrorKind::PermissionDenied)
     }
 
     fn path(&self, kind: &str) -> PathBuf {
@@ -346,11 +381,30 @@ impl PermitFile {
             prefix: body.prefix,
             waited: body.waited,
             return_codes: body.return_codes,
+            tried: body.tried,
+            is_shared: false,
         })
     }
 }
 
 impl StoredPermit {
+    fn new(file: PermitFile, held: HeldPermit, license: &License) -> Self {
+        Self {
+            file,
+            held,
+            key: String::new(),
+            prefix: license.prefix().to_owned(),
+            waited: None,
+            return_codes: Vec::new(),
+            tried: None,
+            is_shared: false,
+        }
+    }
+
+    fn is_of_license(&self, permit: &Permit) -> bool {
+        self.held.permit.claims.license == permit.claims.license
+    }
+
     pub(crate) fn is_of(&self, key: &str) -> bool {
         self.key == key_hash(key)
     }
@@ -359,12 +413,11 @@ impl StoredPermit {
         self.held.permit.claims.is_trial
     }
 
-    /// Replaces the file. The caller holds its lock.
-    pub(crate) fn write(&self) -> io::Result<()> {
+    fn body(&self) -> Body {
         let Permit {
             text, chain, display, ..
         } = &*self.held.permit;
-        let body = Body {
+        Body {
             permit: text.clone(),
             chain: chain.clone(),
             display: StoredDisplay {
@@ -377,8 +430,13 @@ impl StoredPermit {
             waited: self.waited.map(canonical::seconds),
             return_codes: self.return_codes.clone(),
             stopped: self.held.stopped,
-        };
-        let file = &self.file;
+            tried: self.tried.map(canonical::seconds),
+        }
+    }
+
+    /// Replaces the file. The caller holds its lock.
+    pub(crate) fn write(&self) -> io::Result<()> {
+        let (file, body) = (&self.file, self.body());
         if let Err(error) = file.write_jump(&self.held) {
             log::debug!("The jump of the clock is not saved: {error}");
         }
@@ -397,6 +455,8 @@ impl StoredPermit {
             self.file.files.record_end(&permit, "")?;
             self.file.files.record_end(&permit, permit.claims.activation.as_str())?;
             self.file.erase()
-        })
+        })?;
+        self.file.files.unshare(&self.held.permit);
+        Ok(())
     }
 }

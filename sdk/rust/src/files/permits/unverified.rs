@@ -1,0 +1,52 @@
+//! What permits that are not this machine's say about it. Nothing here is verified, so nothing here grants anything.
+
+use std::path::Path;
+
+use trust::PermitClaims;
+
+use super::{Body, PermitFiles, STOPPED, VALID, key_hash, stems};
+use crate::files::StateName;
+use crate::machine::License;
+
+fn permits_in(directory: &Path) -> impl Iterator<Item = (Body, PermitClaims)> {
+    let files = stems(directory).flat_map(|stem| [VALID, STOPPED].map(|kind| (kind, format!("{kind}-{stem}.json"))));
+    files.filter_map(|(kind, name)| {
+        let body = StateName::new([kind, "", "", ""]).read_at(&directory.join(name)).ok()?;
+        let body: Body = serde_json::from_str(body.get()).ok()?;
+        let claims = trust::read_permit_unverified(&body.permit).ok()?;
+        Some((body, claims))
+    })
+}
+
+pub(crate) fn has_permit_of(directory: &Path, product: &str) -> bool {
+    permits_in(directory).any(|(_, said)| said.product.as_str() == product)
+}
+
+impl PermitFiles {
+    /// Whether this key has permits here, all of which are for other machines.
+    pub(crate) fn is_of_other_hardware(&self, key: &str) -> bool {
+        let of_key = permits_in(&self.directory).filter(|(body, _)| body.key == key_hash(key));
+        let found: Vec<bool> = of_key.map(|(_, said)| self.verifier.parts.have(&said)).collect();
+        !found.is_empty() && !found.contains(&true)
+    }
+
+    /// For an application without a paid permit: explains a file that was probably its own.
+    pub(crate) fn why_none(&self, license: &License) -> Option<String> {
+        let parts = &self.verifier.parts;
+        let was_own = |(body, said): (Body, PermitClaims)| {
+            let product = license.product.as_deref();
+            let is_ours = product.map_or(body.prefix == license.prefix(), |code| said.product.as_str() == code);
+            is_ours && !said.is_trial && parts.named_by(&said).iter().any(Option::is_some) && !parts.have(&said)
+        };
+        if permits_in(&self.directory).chain(permits_in(&self.system)).any(was_own) {
+            return Some("This computer was activated, but too much of its hardware has changed.".to_owned());
+        }
+        let has_forbidden = stems(&self.directory).any(|stem| self.file(&stem).is_forbidden());
+        has_forbidden.then(|| {
+            format!(
+                "An activation in {} belongs to another account, and cannot be read.",
+                self.directory.display()
+            )
+        })
+    }
+}

@@ -1,0 +1,209 @@
+//! What the seat's thread and the application share.
+
+use std::collections::VecDeque;
+use std::net::TcpStream;
+use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use crate::clock::{Clock, Reading};
+use crate::error::Error;
+use crate::files::{PermitFile, Store};
+use crate::protocol::{Deleted, Ending, Included, Phase, Request, Standing, State, StateChange, Token};
+
+/// Beyond this many events that nobody has pulled, the oldest is dropped.
+const EVENTS_MAX: usize = 64;
+
+/// What the thread and the application share.
+pub(crate) struct Shared {
+    pub(crate) clock: Clock,
+    progress: Mutex<Progress>,
+    changed: Condvar,
+    pub(crate) file: Mutex<StateFile>,
+}
+
+#[derive(Default)]
+pub(crate) struct Progress {
+    pub(crate) standing: Standing,
+    pub(crate) events: VecDeque<StateChange>,
+    /// The state of the last event.
+    pub(crate) announced: Option<State>,
+    /// The terms at the last event.
+    included: Option<Included>,
+    pub(crate) refreshes: Refreshes,
+    /// The position in the queue, until it is pulled.
+    pub(crate) moved_to: Option<u32>,
+    /// The result of the acquire.
+    pub(crate) started: Option<Result<(), Error>>,
+    /// The seconds that the application waits for the release that it has requested.
+    pub(crate) release_within: Option<f64>,
+    /// Whether the release is sent or cancelled. It is decided once, even if both happen at the same moment.
+    pub(crate) is_release_sent: Option<bool>,
+    /// Whether the application has stopped waiting.
+    pub(crate) is_abandoned: bool,
+    /// The socket of a heartbeat, poll or check that is under way. A release shuts it down, and does not wait for it.
+    pub(crate) heartbeat: Option<TcpStream>,
+    /// The file of the seat's permit.
+    pub(crate) permit_file: Option<PermitFile>,
+    /// Whether a round of checks is under way, and whether a release waits for one.
+    pub(crate) is_checking: bool,
+    pub(crate) awaits_check: bool,
+    /// How the thread has ended.
+    pub(crate) ended: Option<Ending>,
+}
+
+/// The calls of `refresh`, which are numbered from 1.
+#[derive(Default)]
+pub(crate) struct Refreshes {
+    pub(crate) asked: u64,
+    pub(crate) answered: u64,
+    /// Why the round that answered last has failed.
+    pub(crate) error: Option<Error>,
+}
+
+impl Refreshes {
+    /// The last call, if it waits for a round.
+    pub(crate) fn wanted(&self) -> Option<u64> {
+        (self.asked > self.answered).then_some(self.asked)
+    }
+
+    /// Gives the result of a round to the calls that came before it began.
+    pub(crate) fn answer(&mut self, wanted: Option<u64>, error: Option<Error>) {
+        if let Some(wanted) = wanted {
+            (self.answered, self.error) = (wanted, error);
+        }
+    }
+}
+
+impl Progress {
+    /// Whether the thread need not go on with a release. That of a cancelled acquire is still sent once.
+    pub(crate) const fn stops_releasing(&self) -> bool {
+        self.is_abandoned && self.is_release_sent.is_some()
+    }
+
+    /// Whether the state can no longer change.
+    pub(crate) const fn has_ended(&self) -> bool {
+        self.ended.is_some() || self.is_abandoned
+    }
+
+    /// Whether the thread may check its permit.
+    pub(crate) const fn may_check(&self) -> bool {
+        self.release_within.is_none() || (self.awaits_check && !self.is_abandoned)
+    }
+
+    pub(crate) fn announce(&mut self, change: Option<StateChange>) {
+        let Some(mut change) = change else { return };
+        change.previous = self.announced.replace(change.state).unwrap_or(change.previous);
+        self.included = Included::of(&self.standing);
+        self.events.push_back(change);
+        self.events.drain(..self.events.len().saturating_sub(EVENTS_MAX));
+    }
+
+    /// Announces other terms in the same state.
+    pub(crate) fn announce_terms(&mut self, now: &Reading) {
+        let is_held = self.release_within.is_none() && self.standing.phase == Phase::Holding;
+        if let Some(state) = self.announced.filter(|state| is_held && state.is_entitled())
+            && Included::of(&self.standing) != self.included
+        {
+            let reason = self.standing.reason(now).filter(|_| state != State::Active);
+            self.announce(Some(StateChange {
+                previous: state,
+                state,
+                reason,
+            }));
+        }
+    }
+
+    /// Asked just before the first byte of a call is sent.
+    pub(crate) fn may_send(&mut self, request: &Request, socket: &TcpStream) -> bool {
+        match request {
+            Request::Acquire { .. } => true,
+            Request::Release { .. } => *self.is_release_sent.get_or_insert(true),
+            Request::Heartbeat { .. } | Request::Wait { .. } => {
+                self.heartbeat = socket.try_clone().ok();
+                self.release_within.is_none()
+            }
+        }
+    }
+}
+
+/// The state file, and what was last meant to be in it.
+pub(crate) struct StateFile {
+    pub(crate) store: Store,
+    pub(crate) instance: String,
+    pub(crate) last: Option<Token>,
+}
+
+impl Shared {
+    pub(crate) fn new(clock: Clock, store: Store, instance: String) -> Self {
+        let progress = Progress {
+            standing: Standing::of(Phase::Starting, None, None),
+            ..Progress::default()
+        };
+        Self {
+            clock,
+            progress: progress.into(),
+            changed: Condvar::new(),
+            file: StateFile {
+                store,
+                instance,
+                last: None,
+            }
+            .into(),
+        }
+    }
+
+    pub(crate) fn progress(&self) -> MutexGuard<'_, Progress> {
+        self.progress.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn change(&self, change: impl FnOnce(&mut Progress)) {
+        change(&mut self.progress());
+        self.changed.notify_all();
+    }
+
+    pub(crate) fn wait_until(
+        &self,
+        timeout: Duration,
+        is_done: impl Fn(&Progress) -> bool,
+    ) -> MutexGuard<'_, Progress> {
+        let waited = self
+            .changed
+            .wait_timeout_while(self.progress(), timeout, |progress| !is_done(progress));
+        waited.unwrap_or_else(PoisonError::into_inner).0
+    }
+
+    pub(crate) fn file(&self) -> MutexGuard<'_, StateFile> {
+        self.file.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Deletes the token. Returns `false` if it is still there.
+    pub(crate) fn forget(&self, why: Deleted) -> bool {
+        let mut file = self.file();
+        if why == Deleted::Refused {
+            file.store.forget_without_lock();
+        }
+        let why = file.last.as_ref().map(|_| why);
+        file.store.forget(why)
+    }
+
+    /// Gives up the state file. If the server certainly still holds the seat, the token is stored again: closing the
+    /// application while offline must not end its grace.
+    pub(crate) fn close(&self, ending: Ending) {
+        // In one step, so that the other thread cannot delete the token in between.
+        let mut file = self.file();
+        if ending == Ending::Unsent {
+            file.store.reopen();
+            file.save_again(&self.clock);
+        }
+        file.store.close();
+    }
+}
+
+impl StateFile {
+    pub(crate) fn save_again(&mut self, clock: &Clock) {
+        if let Some(last) = &self.last {
+            let mark = last.mark.advanced(&clock.now()).covering(last.mark.unsaved);
+            self.store.save(&last.with_mark(mark), &self.instance);
+        }
+    }
+}

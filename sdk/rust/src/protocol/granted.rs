@@ -1,0 +1,92 @@
+//! What a token or a permit grants.
+
+use std::collections::BTreeMap;
+
+use trust::{EntitlementValue as Entitlement, LicenseDates};
+
+use super::{Mark, Standing};
+use crate::allowance::Display;
+
+/// What a session token and a permit have in common.
+pub(crate) struct Terms<'a> {
+    /// The license, the customer, the product and the plan.
+    pub(crate) names: [&'a str; 4],
+    pub(crate) entitlements: &'a BTreeMap<String, Entitlement>,
+    pub(crate) dates: LicenseDates,
+    pub(crate) text: &'a str,
+    pub(crate) chain: &'a [String],
+    pub(crate) display: &'a Display,
+    pub(crate) mark: &'a Mark,
+    /// Infinite for an endless permit.
+    pub(crate) expires_at: f64,
+    pub(crate) offline_until: f64,
+}
+
+impl<'a> Terms<'a> {
+    pub(crate) fn of(standing: &'a Standing) -> Option<Self> {
+        if let Some(held) = &standing.permit {
+            let (permit, claims) = (&held.permit, &held.permit.claims);
+            return Some(Self {
+                names: [
+                    claims.license.as_str(),
+                    claims.customer.as_str(),
+                    claims.product.as_str(),
+                    claims.plan.as_str(),
+                ],
+                entitlements: &claims.entitlements,
+                dates: claims.dates(),
+                text: &permit.text,
+                chain: &permit.chain,
+                display: &permit.display,
+                mark: &held.mark,
+                expires_at: permit.expires_at(),
+                offline_until: permit.expires_at(),
+            });
+        }
+        let token = standing.token.as_ref()?;
+        let (allowance, claims) = (&token.allowance, &token.allowance.claims);
+        Some(Self {
+            names: [
+                claims.license.as_str(),
+                claims.customer.as_str(),
+                claims.product.as_str(),
+                claims.plan.as_str(),
+            ],
+            entitlements: &claims.entitlements,
+            dates: allowance.dates,
+            text: &allowance.signed.token,
+            chain: &allowance.signed.chain,
+            display: &allowance.signed.display,
+            mark: &token.mark,
+            expires_at: allowance.expires_at(),
+            offline_until: allowance.grace_ends_at(),
+        })
+    }
+}
+
+/// What the license includes. The application gets an event when it changes.
+#[derive(PartialEq, Eq)]
+pub(crate) struct Included {
+    plan: String,
+    entitlements: BTreeMap<String, Entitlement>,
+    dates: LicenseDates,
+    expires_at: Option<String>,
+}
+
+impl Included {
+    pub(crate) fn of(standing: &Standing) -> Option<Self> {
+        let Terms {
+            names: [.., plan],
+            entitlements,
+            dates,
+            display,
+            ..
+        } = Terms::of(standing)?;
+        Some(Self {
+            plan: plan.to_owned(),
+            entitlements: entitlements.clone(),
+            dates,
+            expires_at: display.license_expires_at.clone(),
+        })
+    }
+}
