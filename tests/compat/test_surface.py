@@ -111,7 +111,7 @@ SDK_BREAKS = [
     ("c", "USHER_FOREVER UINT32_MAX", "USHER_FOREVER INT32_MAX", "c: USHER_FOREVER = 4294967295"),
     ("c", "USHER_LOST = 4", "USHER_LOST = 5", "c: USHER_LOST = 4"),
     ("c", "void forget_key()", "void drop_key()", "cpp: usher::Options::forget_key()"),
-    ("c", "next_event(Timeout timeout = forever)", "next_event(Timeout timeout)", "cpp: usher::Seat::next_event()"),
+    ("c", "next_event(Timeout timeout = no_timeout)", "next_event(Timeout timeout)", "cpp: usher::Seat::next_event()"),
     ("c", "bool ok;", "int first; bool ok;", "cpp: usher::Diagnosis::ok is member 1"),
     ("rust", "pub fn days_left", "pub(crate) fn days_left", "rust: usher_client::Seat::days_left"),
     ("rust", "pub use clock::ManualClock;", "", "rust: usher_client::testing::ManualClock"),

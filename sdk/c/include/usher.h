@@ -1,7 +1,7 @@
 /* usher: holds a seat of a license while your program runs.
  *
  *     usher_options *options = usher_options_new();
- *     usher_options_set(options, "root", VENDOR_ROOT, NULL);
+ *     usher_options_set(options, "product_file", PRODUCT_FILE, NULL);
  *     usher_error *error = NULL;
  *     usher_seat *seat = usher_acquire(options, &error);
  *     if (!seat) puts(usher_error_text(error));
@@ -44,15 +44,25 @@ const char *usher_version(void);
 
 void usher_free(char *text);
 
+/* The library's last 200 messages since the first seat, a line each, for your support. They contain no secrets. */
+char *usher_log(void);
+/* Reads one value of the JSON texts below, as in usher_json_get(json, "/machines/0/id"). A text comes without its
+ * quotes. NULL if the value is missing or null. */
+char *usher_json_get(const char *json, const char *pointer);
+
 /* Errors. Their texts are valid until the error is freed, and empty for NULL. */
 
-/* What happened and what to do, for your user. */
+/* The next step for a dialog: "enter_key", "choose_computer", "renew", "sign_in", "retry" or "contact_support". */
+const char *usher_error_action(const usher_error *error);
+/* The words for that dialog, without codes or names of fields. */
+const char *usher_error_user_message(const usher_error *error);
+/* What happened and what to do, with the details for a log or a terminal. */
 const char *usher_error_text(const usher_error *error);
 /* The permanent code, such as "SEAT_LIMIT_REACHED", for your program. */
 const char *usher_error_code(const usher_error *error);
-/* An object with code, kind (such as "LimitReached"), text, message, remedy, retryable, retry_after (seconds),
- * http_status, request_id, limit, in_use, unit, wanted, rule, position, explanation_url, renewal_url, and machines as
- * usher_machines lists them. Other members that do not apply are null. */
+/* An object with code, kind (such as "LimitReached"), text, message, remedy, action, user_message, date,
+ * retryable, retry_after (seconds), http_status, request_id, limit, in_use, unit, wanted, rule, position,
+ * explanation_url, renewal_url, and machines as usher_machines lists them. Members that do not apply are null. */
 const char *usher_error_json(const usher_error *error);
 void usher_error_free(usher_error *error);
 
@@ -60,6 +70,8 @@ void usher_error_free(usher_error *error);
  *
  * Written by `make reference` from sdk/spec/interface.toml.
  *   license_key       the user's key [USHER_LICENSE_KEY]
+ *   product_file      the text that usher product file prints: addresses, root, product and trial key. Variables then
+ *                     have your prefix
  *   url               the server's addresses, separated by commas; if one fails, the next is used [USHER_URL]
  *   root              the text or the path of your vendor-root.json [USHER_ROOT]
  *   product           your product's code; tokens for other products are refused
@@ -77,6 +89,8 @@ void usher_error_free(usher_error *error);
  *   trial_key         the key of your trial; used while there is no license key and no activation
  *   keep_key          stores the key after a start, so that the user enters it once. It needs product. Without any key,
  *                     the error is KEY_REQUIRED. Written as "true" or "false"
+ *   all_accounts      activates this computer for all of its accounts, as an installer does. It needs the key and an
+ *                     administrator. Written as "true" or "false"
  *   replace           the id of a machine that is deactivated to make room for this one
  *   use               the units and counted features of this job; it gets all of them or none. Written as
  *                     "cores=16,solver=1"
@@ -115,9 +129,14 @@ int64_t usher_seat_next_position(const usher_seat *seat, uint32_t timeout_ms);
 usher_state usher_seat_state(const usher_seat *seat);
 /* Whether the licensed work may continue. If not, the error says why. */
 bool usher_seat_check(const usher_seat *seat, usher_error **error);
+/* Asks the server for the present terms, as after a purchase, and waits for the answer. An error does not cost the
+ * seat, unless the server has ended it. */
+bool usher_seat_refresh(const usher_seat *seat, usher_error **error);
+/* usher_deactivate with this seat's options. If it returns 1, the seat is released too. */
+int usher_seat_deactivate(const usher_seat *seat, usher_error **error);
 /* Waits for the next change of the state: 1 for a change, 0 after the timeout, -1 if no more can come, because the seat
  * was released or is lost permanently. Each of the last three arguments may be NULL; you free *reason, which may be
- * NULL. To end a wait on another thread, release the seat. */
+ * NULL. To end a wait on another thread, release the seat. Other terms are a change to the same state. */
 int usher_seat_next_event(const usher_seat *seat, uint32_t timeout_ms, usher_state *previous, usher_state *state,
                           usher_error **reason);
 
@@ -143,8 +162,8 @@ bool usher_seat_covers(const usher_seat *seat, const char *released, usher_error
 
 /* An object with state, reason (an error), entitlements, units, position, session, activation, trial, days_left,
  * overdue, updates_until, renewal_url, hardware_id, expires_at, offline_until, last_contact, the signed token or permit
- * as token, its chain, and license with id, customer, product, plan, plan_name and expires_at. Times are seconds since
- * 1970. */
+ * as token, its chain, warnings (texts), and license with id, customer, product, plan, plan_name, expires_at, licensee,
+ * seats, seats_in_use, key_hint and updates_until (a day). Times are seconds since 1970. */
 char *usher_seat_json(const usher_seat *seat);
 
 /* Releases the seat. Returns whether the server confirmed it in time; otherwise the seat expires a few minutes later.
@@ -162,10 +181,11 @@ char *usher_doctor_json(const usher_options *options, usher_error **error);
 
 /* Activations. Use the options with which you acquire the seat; no seat is needed. */
 
-/* The license's machines: an array of objects with id, name, os, activated_at and last_seen_at. */
+/* The license's machines: an array of objects with id, name, os, activated_at, last_seen_at, probably_this, and
+ * label, which is a line for a list. */
 char *usher_machines(const usher_options *options, usher_error **error);
-/* Frees this machine's seat, and deletes its permit and the kept key: 1 if it did, 0 if there is no permit, -1 on an
- * error. It needs the server. Close a running seat afterwards, or it is lost within 20 seconds. */
+/* Frees this machine's seat, and deletes its permits and the kept key: 1 if it did, 0 if there is neither, -1 on an
+ * error. It needs the server. A running seat is lost within 20 seconds. */
 int usher_deactivate(const usher_options *options, usher_error **error);
 /* Deletes the key that keep_key has stored. */
 bool usher_forget_key(const usher_options *options, usher_error **error);

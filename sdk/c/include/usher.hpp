@@ -1,11 +1,15 @@
 // usher for C++17: a header-only wrapper of usher.h, which has the rules for threads and the names of the options.
 //
-//     usher::Seat seat = usher::Options().set("root", vendor_root).acquire();
+//     usher::Seat seat = usher::Options().set("product_file", product_file).acquire();
 //     run(seat.has("gpu"));
 //
 // Failures throw usher::Error. The destructor of a seat releases it.
 #ifndef USHER_HPP
 #define USHER_HPP
+
+#if !defined(__cpp_exceptions) && !defined(_CPPUNWIND)
+#error "usher.hpp needs exceptions. Without them, use usher.h."
+#endif
 
 #include <algorithm>
 #include <chrono>
@@ -15,6 +19,7 @@
 #include <sstream>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "usher.h"
@@ -33,14 +38,92 @@ enum class State {
 constexpr bool is_entitled(State state) noexcept { return state != State::Idle && state != State::Lost; }
 
 using Timeout = std::chrono::milliseconds;
-inline constexpr Timeout forever = Timeout::max();
+// windows.h has a macro `max`, and Qt a macro `forever`.
+inline constexpr Timeout no_timeout = (Timeout::max)();
+#ifndef forever
+inline constexpr Timeout forever = no_timeout;
+#endif
 
-// what() says what happened and what to do, for your user.
+// The next step that a dialog offers.
+enum class Action { EnterKey, ChooseComputer, Renew, SignIn, Retry, ContactSupport };
+
+// A machine on which the license is activated. Its id is for the option "replace", and its label for a list.
+struct Machine {
+    std::string id;
+    std::string label;
+    bool probably_this;
+};
+
+// What an about box shows. The server signs only the product, the plan and the end of updates.
+struct License {
+    std::string id;
+    std::string product;
+    std::string plan;
+    std::optional<std::string> plan_name;
+    std::optional<std::string> licensee;
+    std::optional<int64_t> seats;
+    std::optional<int64_t> seats_in_use;
+    std::optional<std::string> key_hint;
+    // A day, such as "2027-01-31".
+    std::optional<std::string> updates_until;
+};
+
+namespace detail {
+
+template <class T> using Owned = std::unique_ptr<T, void (*)(T *)>;
+
+inline std::optional<std::string> adopt(char *text) {
+    const Owned<char> owned(text, usher_free);
+    return text != nullptr ? std::optional<std::string>(text) : std::nullopt;
+}
+
+inline std::optional<std::string> get(const std::string &json, const std::string &pointer) {
+    return adopt(usher_json_get(json.c_str(), pointer.c_str()));
+}
+
+inline std::vector<std::string> items(const std::string &json, const std::string &pointer) {
+    std::vector<std::string> all;
+    while (auto item = get(json, pointer + '/' + std::to_string(all.size()))) {
+        all.push_back(*std::move(item));
+    }
+    return all;
+}
+
+inline std::vector<Machine> machines(const std::string &json, const std::string &pointer) {
+    std::vector<Machine> all;
+    for (const std::string &one : items(json, pointer)) {
+        all.push_back(
+            {get(one, "/id").value_or(""), get(one, "/label").value_or(""), get(one, "/probably_this") == "true"});
+    }
+    return all;
+}
+
+} // namespace detail
+
+// The library's last messages, for your support.
+inline std::string log() { return detail::adopt(usher_log()).value_or(""); }
+
+// what() says what happened and what to do, with the details for a log or a terminal.
 class Error : public std::runtime_error {
   public:
     explicit Error(std::shared_ptr<usher_error> error)
         : std::runtime_error(usher_error_text(error.get())), error_(std::move(error)) {}
     [[nodiscard]] std::string code() const { return usher_error_code(error_.get()); }
+    [[nodiscard]] Action action() const {
+        const std::map<std::string, Action> named{{"enter_key", Action::EnterKey},
+                                                  {"choose_computer", Action::ChooseComputer},
+                                                  {"renew", Action::Renew},
+                                                  {"sign_in", Action::SignIn},
+                                                  {"retry", Action::Retry}};
+        const auto found = named.find(usher_error_action(error_.get()));
+        return found == named.end() ? Action::ContactSupport : found->second;
+    }
+    // The words for a dialog, without codes or names of fields.
+    [[nodiscard]] std::string user_message() const { return usher_error_user_message(error_.get()); }
+    // The day on which the license, the trial or the updates ended.
+    [[nodiscard]] std::optional<std::string> date() const { return detail::get(json(), "/date"); }
+    [[nodiscard]] std::optional<std::string> renewal_url() const { return detail::get(json(), "/renewal_url"); }
+    [[nodiscard]] std::vector<Machine> machines() const { return detail::machines(json(), "/machines"); }
     [[nodiscard]] std::string json() const { return usher_error_json(error_.get()); }
 
   private:
@@ -60,15 +143,8 @@ struct Diagnosis {
 
 namespace detail {
 
-template <class T> using Owned = std::unique_ptr<T, void (*)(T *)>;
-
 inline std::optional<Error> adopt(usher_error *error) {
     return error != nullptr ? std::optional(Error({error, usher_error_free})) : std::nullopt;
-}
-
-inline std::optional<std::string> adopt(char *text) {
-    const Owned<char> owned(text, usher_free);
-    return text != nullptr ? std::optional<std::string>(text) : std::nullopt;
 }
 
 template <class Function, class... Arguments> auto call(Function function, Arguments... arguments) {
@@ -99,16 +175,39 @@ class Seat {
         return detail::call(usher_seat_wait, get(), detail::milliseconds(timeout)) == 1;
     }
     // Waits for a new position in the queue. Nothing after the timeout, or when wait() has the result.
-    [[nodiscard]] std::optional<int64_t> next_position(Timeout timeout = forever) const noexcept {
+    [[nodiscard]] std::optional<int64_t> next_position(Timeout timeout = no_timeout) const noexcept {
         const int64_t position = usher_seat_next_position(get(), detail::milliseconds(timeout));
         return position > 0 ? std::optional(position) : std::nullopt;
     }
     [[nodiscard]] State state() const noexcept { return static_cast<State>(usher_seat_state(get())); }
     // Throws unless the licensed work may continue.
     void check() const { detail::call(usher_seat_check, get()); }
+    // Asks the server for the present terms, as after a purchase, and waits for the answer.
+    void refresh() const { detail::call(usher_seat_refresh, get()); }
+    // Frees this machine's seat and releases this one. Returns false if there is neither a paid permit nor a kept key.
+    [[nodiscard]] bool deactivate() const { return detail::call(usher_seat_deactivate, get()) == 1; }
+    // What has gone wrong without costing the seat, such as an activation that cannot be saved.
+    [[nodiscard]] std::vector<std::string> warnings() const { return detail::items(json(), "/warnings"); }
+
+    [[nodiscard]] std::optional<License> license() const {
+        const auto found = detail::get(json(), "/license");
+        if (!found) {
+            return std::nullopt;
+        }
+        const auto text = [&](const char *pointer) { return detail::get(*found, pointer); };
+        const auto count = [&](const char *pointer) {
+            const auto digits = text(pointer);
+            return digits ? std::optional<int64_t>(std::stoll(*digits)) : std::nullopt;
+        };
+        return License{text("/id").value_or(""),   text("/product").value_or(""),
+                       text("/plan").value_or(""), text("/plan_name"),
+                       text("/licensee"),          count("/seats"),
+                       count("/seats_in_use"),     text("/key_hint"),
+                       text("/updates_until")};
+    }
 
     // Nothing after the timeout, or when no more changes can come.
-    [[nodiscard]] std::optional<StateChange> next_event(Timeout timeout = forever) const {
+    [[nodiscard]] std::optional<StateChange> next_event(Timeout timeout = no_timeout) const {
         usher_state previous = USHER_IDLE;
         usher_state state = USHER_IDLE;
         usher_error *reason = nullptr;
@@ -176,10 +275,11 @@ class Login {
 
 class Options {
   public:
-    Options &set(const std::string &name, const std::string &value) {
+    Options &set(const std::string &name, const std::string &value) & {
         detail::call(usher_options_set, get(), name.c_str(), value.c_str());
         return *this;
     }
+    Options set(const std::string &name, const std::string &value) && { return std::move(set(name, value)); }
 
     // The units and counted features of this job, as in use({{"cores", 16}, {"solver", 1}}). It gets all or none.
     Options &use(const std::map<std::string, int64_t> &counts) {
@@ -205,7 +305,8 @@ class Options {
 
     // The machines are JSON, as in usher.h.
     [[nodiscard]] std::string machines() const { return detail::text(usher_machines, get()); }
-    // Returns false if this machine has no permit.
+    [[nodiscard]] std::vector<Machine> list_machines() const { return detail::machines(machines(), ""); }
+    // Returns false if this machine has neither a paid permit nor a kept key.
     [[nodiscard]] bool deactivate() const { return detail::call(usher_deactivate, get()) == 1; }
     void forget_key() const { detail::call(usher_forget_key, get()); }
 

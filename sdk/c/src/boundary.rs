@@ -7,6 +7,7 @@ use std::ptr::null_mut;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use serde_json::Value;
 use usher_client::Error;
 
 use crate::error::CError;
@@ -93,4 +94,16 @@ unsafe extern "C" fn usher_free(text: *mut c_char) {
         // SAFETY: the caller passes a text of `guarded_text`, once.
         drop(unsafe { CString::from_raw(text) });
     }
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn usher_json_get(json: Text, pointer: Text) -> *mut c_char {
+    guarded_text(None, || {
+        let document: Value = serde_json::from_str(json.read("json")?).unwrap_or_default();
+        Ok(match document.pointer(pointer.read("pointer")?) {
+            None | Some(Value::Null) => None,
+            Some(Value::String(text)) => Some(text.clone()),
+            Some(other) => Some(other.to_string()),
+        })
+    })
 }

@@ -11,6 +11,8 @@ use crate::machines::listed;
 pub(crate) struct CError {
     text: CString,
     code: CString,
+    action: CString,
+    user_message: CString,
     json: CString,
 }
 
@@ -20,6 +22,8 @@ impl CError {
         Box::new(Self {
             text: c_string(&error.to_string()),
             code: c_string(error.code()),
+            action: c_string(&error.action().to_string()),
+            user_message: c_string(&error.user_message()),
             json: c_string(&described(error).to_string()),
         })
     }
@@ -32,6 +36,9 @@ pub(crate) fn described(error: &Error) -> Value {
         "text": error.to_string(),
         "message": error.message(),
         "remedy": error.remedy(),
+        "action": error.action().to_string(),
+        "user_message": error.user_message(),
+        "date": error.date(),
         "retryable": error.is_retryable(),
         "retry_after": error.retry_after().map(|time| time.as_secs_f64()),
         "http_status": error.http_status(),
@@ -56,6 +63,16 @@ extern "C" fn usher_error_text(error: Option<&CError>) -> *const c_char {
 #[unsafe(no_mangle)]
 extern "C" fn usher_error_code(error: Option<&CError>) -> *const c_char {
     lent(error.map(|error| &error.code))
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn usher_error_action(error: Option<&CError>) -> *const c_char {
+    lent(error.map(|error| &error.action))
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn usher_error_user_message(error: Option<&CError>) -> *const c_char {
+    lent(error.map(|error| &error.user_message))
 }
 
 #[unsafe(no_mangle)]

@@ -10,6 +10,7 @@ mod borrow;
 mod boundary;
 mod bridge;
 mod error;
+mod journal;
 mod login;
 mod machines;
 mod options;

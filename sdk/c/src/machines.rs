@@ -13,6 +13,8 @@ pub(crate) fn listed(machines: &[Activation]) -> Value {
             "os": machine.os,
             "activated_at": machine.activated_at.map(seconds),
             "last_seen_at": machine.last_seen_at.map(seconds),
+            "probably_this": machine.probably_this,
+            "label": machine.to_string(),
         })
     };
     machines.iter().map(described).collect()

@@ -8,6 +8,7 @@ use usher_client::{Entitlement, LicenseInfo, Seat, State, StateChange};
 
 use crate::boundary::{ErrorOut, Out, Text, guarded, guarded_text, required, seconds, timeout, write};
 use crate::error::{CError, described};
+use crate::journal;
 use crate::options::{COptions, read};
 
 /// The value in `usher_state`.
@@ -30,11 +31,12 @@ fn entitlement(seat: Option<&Seat>, name: &Text) -> Option<Entitlement> {
 type Member = fn(&Seat) -> Value;
 
 /// The members of `usher_seat_json`.
-const MEMBERS: [(&str, Member); 19] = [
+const MEMBERS: [(&str, Member); 20] = [
     ("state", |seat| seat.state().to_string().into()),
     ("reason", |seat| seat.reason().as_ref().map(described).into()),
     ("entitlements", |seat| json!(seat.entitlements())),
     ("units", |seat| json!(seat.units())),
+    ("warnings", |seat| seat.warnings().into()),
     ("position", |seat| seat.position().into()),
     ("session", |seat| seat.session().into()),
     ("activation", |seat| seat.activation().into()),
@@ -60,6 +62,11 @@ fn license(license: &LicenseInfo) -> Value {
         "plan": license.plan,
         "plan_name": license.plan_name,
         "expires_at": license.expires_at.map(seconds),
+        "licensee": license.licensee,
+        "seats": license.seats,
+        "seats_in_use": license.seats_in_use,
+        "key_hint": license.key_hint,
+        "updates_until": license.updates_until,
     })
 }
 
@@ -82,11 +89,13 @@ pub(crate) fn next_change(seat: &Seat, timeout: Duration) -> (Option<StateChange
 
 #[unsafe(no_mangle)]
 extern "C" fn usher_acquire(options: Option<&COptions>, error: ErrorOut<'_>) -> Option<Box<Seat>> {
+    journal::start();
     guarded(error, None, || Ok(Some(read(options)?.acquire()?.into())))
 }
 
 #[unsafe(no_mangle)]
 extern "C" fn usher_start(options: Option<&COptions>, error: ErrorOut<'_>) -> Option<Box<Seat>> {
+    journal::start();
     guarded(error, None, || Ok(Some(read(options)?.start()?.into())))
 }
 
@@ -115,6 +124,16 @@ extern "C" fn usher_seat_state(seat: Option<&Seat>) -> c_int {
 #[unsafe(no_mangle)]
 extern "C" fn usher_seat_check(seat: Option<&Seat>, error: ErrorOut<'_>) -> bool {
     guarded(error, false, || required(seat, "seat")?.check().map(|()| true))
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn usher_seat_refresh(seat: Option<&Seat>, error: ErrorOut<'_>) -> bool {
+    guarded(error, false, || required(seat, "seat")?.refresh().map(|()| true))
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn usher_seat_deactivate(seat: Option<&Seat>, error: ErrorOut<'_>) -> c_int {
+    guarded(error, -1, || required(seat, "seat")?.deactivate().map(c_int::from))
 }
 
 #[unsafe(no_mangle)]

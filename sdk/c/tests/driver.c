@@ -64,11 +64,8 @@ static void print_codes(char *codes) {
 }
 
 static bool deactivate(void) {
-    bool is_deactivated = usher_deactivate(options, &error) == 1;
-    if (is_deactivated) {
-        usher_seat_release(seat, 5000);
-    }
-    return is_deactivated;
+    return (usher_seat_check(seat, NULL) ? usher_seat_deactivate(seat, &error) : usher_deactivate(options, &error)) ==
+           1;
 }
 
 /* Runs a command that returns nothing. Returns whether it was one. */
@@ -88,6 +85,8 @@ static bool act(void) {
     } else if (is("acquire") || is("start")) {
         usher_seat_close(seat);
         seat = is("start") ? usher_start(options, &error) : usher_acquire(options, &error);
+    } else if (is("refresh")) {
+        usher_seat_refresh(seat, &error);
     } else if (is("cancel")) {
         usher_seat_close(seat);
         seat = NULL;

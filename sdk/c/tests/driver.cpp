@@ -48,6 +48,7 @@ class Driver {
             {"forget-key", [&] { options_.forget_key(); }},
             {"acquire", [&] { seat_ = usher::Seat(nullptr), seat_ = options_.acquire(); }},
             {"start", [&] { seat_ = usher::Seat(nullptr), seat_ = options_.start(); }},
+            {"refresh", [&] { seat_.refresh(); }},
             {"cancel", [&] { seat_ = usher::Seat(nullptr); }},
             {"release", [&] { seat_.release(timeout()); }},
         };
@@ -116,13 +117,7 @@ class Driver {
         return json + member("cores", std::to_string(seat_.units("cores"))).substr(1);
     }
 
-    bool deactivate() {
-        const bool is_deactivated = options_.deactivate();
-        if (is_deactivated) {
-            seat_.release();
-        }
-        return is_deactivated;
-    }
+    bool deactivate() { return usher::is_entitled(seat_.state()) ? seat_.deactivate() : options_.deactivate(); }
 
     std::string event() {
         const auto change = seat_.next_event(timeout());

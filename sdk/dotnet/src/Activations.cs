@@ -14,8 +14,8 @@ public sealed class Activations(SeatOptions? options = null)
         Bridge.CallAsync<IReadOnlyList<Machine>>(
             "machines", machines => machines.Items(machine => new Machine(machine)), cancellationToken, options);
 
-    /// <summary>Frees this machine's seat, and deletes its permit and the kept key. Dispose a seat afterwards.</summary>
-    /// <returns>False if this machine has no permit.</returns>
+    /// <summary>Frees this machine's seat, and deletes its permits and the kept key.</summary>
+    /// <returns>False if this machine has neither.</returns>
     public Task<bool> DeactivateAsync(CancellationToken cancellationToken = default) =>
         Bridge.CallAsync("deactivate", deactivated => deactivated.IsTrue, cancellationToken, options);
 

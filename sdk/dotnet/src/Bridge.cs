@@ -87,7 +87,7 @@ internal static class Bridge
             throw new ConfigurationException(
                 $"The license client cannot load its library in this {IntPtr.Size * 8}-bit process on "
                 + $"{RuntimeInformation.OSDescription} ({RuntimeInformation.ProcessArchitecture}). It supports Linux x64 "
-                + "and arm64 with glibc 2.17 or later, Windows x64, and macOS arm64. On these, install the application "
+                + "and arm64 with glibc 2.17 or later, Windows x64, and macOS 13 or later. On these, install the application "
                 + "again: a file is missing or damaged.",
                 cause);
         }

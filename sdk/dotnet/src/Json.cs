@@ -21,6 +21,7 @@ internal readonly struct Json(object? value)
     public bool IsTrue => value is true;
     public double? Number => value as double? ?? Integer;
     public DateTimeOffset? Time => Number is { } seconds ? Epoch.AddTicks((long)(seconds * 1e7)) : null;
+    public DateTime? Day => Text is { } day ? DateTime.ParseExact(day, "yyyy-MM-dd", CultureInfo.InvariantCulture) : null;
     public Uri? Address => Uri.TryCreate(Text, UriKind.Absolute, out var address) ? address : null;
     public Dictionary<string, object?> Members => value as Dictionary<string, object?> ?? [];
     public Json this[string name] => new(Members.TryGetValue(name, out var member) ? member : null);

@@ -23,4 +23,10 @@ public sealed class Machine
 
     /// <summary>When it last contacted the server, to within a day.</summary>
     public DateTimeOffset? LastSeenAt => machine["last_seen_at"].Time;
+
+    /// <summary>Whether it shares a part with this machine, which it probably was before a repair.</summary>
+    public bool IsProbablyThis => machine["probably_this"].IsTrue;
+
+    /// <summary>A line for a list from which the user chooses.</summary>
+    public override string ToString() => machine["label"].ToString();
 }

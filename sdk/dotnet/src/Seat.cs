@@ -36,6 +36,12 @@ public sealed class Seat :
         remove => subscriptions.Remove(value);
     }
 
+    /// <summary>The library's last 200 messages, a line each, for your support. They contain no secrets.</summary>
+    public static string Log => Bridge.Call("log").ToString();
+
+    /// <summary>What has gone wrong without costing the seat, such as an activation that cannot be saved.</summary>
+    public IReadOnlyList<string> Warnings => Read("warnings").Items(warning => warning.ToString());
+
     /// <summary>The state now.</summary>
     public SeatState State => States.Read(Read("state"));
 
@@ -109,6 +115,16 @@ public sealed class Seat :
     /// <summary>Throws unless the licensed work may continue.</summary>
     /// <exception cref="SeatLostException">No seat is held.</exception>
     public void Check() => Bridge.Call("check", handle);
+
+    /// <summary>Asks the server for the present terms, as after a purchase. Other terms are also a change.</summary>
+    /// <exception cref="UsherException">The server did not answer, or has refused.</exception>
+    public Task RefreshAsync(CancellationToken cancellationToken = default) =>
+        Bridge.CallAsync("refresh", _ => true, cancellationToken, handle);
+
+    /// <summary>Frees this machine's seat, and releases this one.</summary>
+    /// <returns>False if this machine has neither a paid permit nor a kept key.</returns>
+    public Task<bool> DeactivateAsync(CancellationToken cancellationToken = default) =>
+        Bridge.CallAsync("deactivate_seat", deactivated => deactivated.IsTrue, cancellationToken, handle);
 
     /// <summary>Whether the license has this entitlement, and a seat is held.</summary>
     public bool Has(string name) => Read("entitlements")[name].Value is not null;

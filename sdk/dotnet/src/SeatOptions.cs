@@ -12,6 +12,9 @@ public sealed class SeatOptions
     /// <summary>The user's key. <c>USHER_LICENSE_KEY</c></summary>
     public string? LicenseKey { get; set; }
 
+    /// <summary>The text that <c>usher product file</c> prints. With it, each variable has your prefix.</summary>
+    public string? ProductFile { get; set; }
+
     /// <summary>The server's addresses, separated by commas. If one fails, the next is used. <c>USHER_URL</c></summary>
     public string? Url { get; set; }
 
@@ -56,6 +59,9 @@ public sealed class SeatOptions
 
     /// <summary>Stores the key after a start, so that the user enters it once. It needs <see cref="Product"/>.</summary>
     public bool KeepKey { get; set; }
+
+    /// <summary>Activates this computer for all of its accounts. It needs the key and an administrator.</summary>
+    public bool AllAccounts { get; set; }
 
     /// <summary>The id of a machine that is deactivated to make room for this one.</summary>
     public string? Replace { get; set; }
@@ -110,6 +116,7 @@ public sealed class SeatOptions
     private Dictionary<string, string?> Named() => new()
     {
         ["license_key"] = LicenseKey,
+        ["product_file"] = ProductFile,
         ["url"] = Url,
         ["root"] = Root,
         ["product"] = Product,
@@ -125,6 +132,7 @@ public sealed class SeatOptions
         ["released"] = Released,
         ["trial_key"] = TrialKey,
         ["keep_key"] = Json.Write(KeepKey),
+        ["all_accounts"] = Json.Write(AllAccounts),
         ["replace"] = Replace,
         ["wait"] = Seconds(Wait),
         ["project"] = Project,

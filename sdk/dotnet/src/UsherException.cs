@@ -3,7 +3,7 @@ using System.Collections.Generic;
 
 namespace Usher;
 
-/// <summary>Any failure. Its message says what happened and what to do, in words for your user.</summary>
+/// <summary>Any failure. Its message says what happened and what to do, with the details for a log.</summary>
 public class UsherException : Exception
 {
     private readonly Json details;
@@ -14,6 +14,16 @@ public class UsherException : Exception
 
     /// <summary>The permanent code, such as <c>SEAT_LIMIT_REACHED</c>.</summary>
     public string Code => details["code"].Text ?? "CONFIGURATION";
+
+    /// <summary>The next step that a dialog offers.</summary>
+    public ErrorAction Action =>
+        Enum.TryParse(details["action"].Text?.Replace("_", ""), true, out ErrorAction read) ? read : ErrorAction.ContactSupport;
+
+    /// <summary>The words for a dialog, without codes or names of fields.</summary>
+    public string UserMessage => details["user_message"].Text ?? "The license client cannot start. Contact the vendor.";
+
+    /// <summary>The day on which the license, the trial or the updates ended.</summary>
+    public DateTime? Date => details["date"].Day;
 
     /// <summary>What to do next. The message contains it; it may be empty.</summary>
     public string Remedy => details["remedy"].ToString();

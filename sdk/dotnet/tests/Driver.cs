@@ -49,14 +49,18 @@ internal sealed class Driver : IProgress<int>
 
     private static double? Written(DateTimeOffset? time) => (time - DateTimeOffset.FromUnixTimeSeconds(0))?.Ticks / 1e7;
 
-    private static string Written(Enum name) => name.ToString().ToLowerInvariant();
+    private static string Written(Enum name) => string.Concat(name.ToString().Select(
+        (letter, at) => at > 0 && char.IsUpper(letter) ? $"_{letter}" : $"{letter}")).ToLowerInvariant();
+
+    private static string? Day(DateTime? day) => day?.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     private static Dictionary<string, object?> Written(Machine machine) => Of(
-        ("id", machine.Id), ("name", machine.Name), ("os", machine.OS),
+        ("id", machine.Id), ("name", machine.Name), ("os", machine.OS), ("probably_this", machine.IsProbablyThis),
         ("activated_at", Written(machine.ActivatedAt)), ("last_seen_at", Written(machine.LastSeenAt)));
 
     private static Dictionary<string, object?>? Written(UsherException? error) => error is null ? null : Of(
         ("code", error.Code), ("message", error.Message), ("retryable", error.IsRetryable), ("limit", error.Limit),
+        ("action", Written(error.Action)), ("user_message", error.UserMessage), ("date", Day(error.Date)),
         ("in_use", error.InUse), ("retry_after", error.RetryAfter?.TotalSeconds),
         ("explanation_url", error.ExplanationUrl?.OriginalString), ("renewal_url", error.RenewalUrl?.OriginalString),
         ("unit", error.Unit), ("wanted", error.Wanted), ("rule", error.Rule), ("position", error.Position),
@@ -65,12 +69,14 @@ internal sealed class Driver : IProgress<int>
     private static Dictionary<string, object?> Written(Seat seat) => Of(
         ("state", Written(seat.State)), ("reason", Written(seat.Reason)), ("entitlements", seat.Entitlements),
         ("session", seat.Session), ("hardware_id", seat.HardwareId), ("last_contact", Written(seat.LastContact)),
-        ("units", seat.Units),
+        ("units", seat.Units), ("warnings", seat.Warnings),
         ("activation", seat.Activation), ("trial", seat.IsTrial), ("days_left", seat.DaysLeft),
         ("overdue", seat.IsOverdue), ("updates_until", Written(seat.UpdatesUntil)),
         ("offline_until", Written(seat.OfflineUntil)), ("renewal_url", seat.RenewalUrl?.OriginalString),
         ("license", seat.License is { } license
-            ? Of(("id", license.Id), ("product", license.Product), ("plan", license.Plan), ("plan_name", license.PlanName))
+            ? Of(("id", license.Id), ("product", license.Product), ("plan", license.Plan), ("plan_name", license.PlanName),
+                ("licensee", license.Licensee), ("seats", license.Seats), ("seats_in_use", license.SeatsInUse),
+                ("key_hint", license.KeyHint), ("updates_until", Day(license.UpdatesUntil)))
             : null));
 
     private async Task<object?> Answer(string[] words)
@@ -96,9 +102,10 @@ internal sealed class Driver : IProgress<int>
                 await seat!.ReleaseAsync(Time(word));
                 return null;
             case "deactivate":
-                var isDeactivated = await activations.DeactivateAsync();
-                (isDeactivated ? seat : null)?.Dispose();
-                return Of(("deactivated", isDeactivated));
+                return Of(("deactivated", await (seat?.IsEntitled == true ? seat.DeactivateAsync() : activations.DeactivateAsync())));
+            case "refresh":
+                await seat!.RefreshAsync();
+                return null;
             case "forget-key":
                 activations.ForgetKey();
                 return null;
@@ -154,6 +161,6 @@ internal sealed class Driver : IProgress<int>
         var wanted = name == "state_dir" ? "StateDirectory" : name.Replace("_", "");
         properties.Single(property => property.Name.Equals(wanted, StringComparison.OrdinalIgnoreCase)).SetValue(
             options,
-            name switch { "keep_key" => value == "true", "timeout" or "acquire_timeout" or "wait" => Time(value), _ => value });
+            name switch { "keep_key" or "all_accounts" => value == "true", "timeout" or "acquire_timeout" or "wait" => Time(value), _ => value });
     }
 }

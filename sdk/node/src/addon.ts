@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationError } from './errors';
 
-const SUPPORTED = 'It supports Linux x64 and arm64 with glibc 2.17 or later, Windows x64, and macOS arm64.';
+const SUPPORTED = 'It supports Linux x64 and arm64 with glibc 2.17 or later, Windows x64, and macOS 13 or later.';
 const PLATFORM = `${process.platform}-${process.arch}`;
-const FILE = join(__dirname, '..', 'prebuilds', PLATFORM, 'usher.node');
+const [OWN, UNIVERSAL] = [addonOf(PLATFORM), addonOf(`${process.platform}-universal`)];
+const FILE = existsSync(OWN) ? OWN : UNIVERSAL;
 // The library is kept on the process, so that a module that is loaded again adds no second listener.
 const KEY = Symbol.for(FILE);
 
@@ -16,6 +17,10 @@ export function addon(): Exchange {
   const holder = process as { [KEY]?: Exchange };
   holder[KEY] ??= load();
   return holder[KEY];
+}
+
+function addonOf(platform: string): string {
+  return join(__dirname, '..', 'prebuilds', platform, 'usher.node');
 }
 
 function load(): Exchange {

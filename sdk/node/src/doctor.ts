@@ -1,4 +1,4 @@
-import { callAsync } from './bridge';
+import { call, callAsync } from './bridge';
 import { UsherError } from './errors';
 import { type Options, settings } from './options';
 
@@ -28,4 +28,9 @@ export async function doctor(options: Options = {}): Promise<Diagnosis> {
     const finding: Finding = { check: 'client', verdict: 'fail', detail: error.message, remedy: '' };
     return { ok: false, findings: [finding], report: error.message };
   }
+}
+
+/** The library's last 200 messages, a line each, for your support. They contain no secrets. */
+export function log(): string {
+  return call('log');
 }

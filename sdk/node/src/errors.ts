@@ -1,9 +1,17 @@
 import type { Machine } from './values';
 
+/** The next step that a dialog offers. */
+export type ErrorAction = 'enter_key' | 'choose_computer' | 'renew' | 'sign_in' | 'retry' | 'contact_support';
+
 /** What is known about an error. */
 export interface ErrorDetails {
   /** The permanent code, such as `SEAT_LIMIT_REACHED`. */
   code: string;
+  action: ErrorAction;
+  /** The words for a dialog, without codes or names of fields. */
+  userMessage: string;
+  /** The day on which the license, the trial or the updates ended, such as `2027-01-31`. */
+  date?: string;
   /** What to do next. `message` contains it; it may be empty. */
   remedy: string;
   /** Whether the same call can succeed later. */
@@ -33,12 +41,14 @@ export interface ErrorDetails {
 
 export interface UsherError extends Readonly<ErrorDetails> {}
 
-/** Any failure. `message` says what happened and what to do, in words for your user. */
+/** Any failure. `message` says what happened and what to do, with the details for a log. */
 // biome-ignore lint/suspicious/noUnsafeDeclarationMerging: the constructor assigns all details
 export class UsherError extends Error {
   constructor(message: string, details: Partial<ErrorDetails> = {}, options?: ErrorOptions) {
     super(message, options);
-    Object.assign(this, { code: 'CONFIGURATION', remedy: '', retryable: false, machines: [] }, details);
+    const userMessage = 'A license setting or file on this computer is wrong. Contact the vendor.';
+    const usual = { code: 'CONFIGURATION', action: 'contact_support', userMessage, remedy: '', retryable: false };
+    Object.assign(this, usual, { machines: [] }, details);
     this.name = new.target.name;
   }
 }

@@ -2,7 +2,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 export { deactivate, forgetKey, machines } from './activations';
 export { Borrowing, type Loan } from './borrowing';
-export { type Diagnosis, doctor, type Finding } from './doctor';
+export { type Diagnosis, doctor, type Finding, log } from './doctor';
 export * from './errors';
 export { type Login, login, type PendingLogin } from './login';
 export type { Cancellation, Options } from './options';

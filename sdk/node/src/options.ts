@@ -10,6 +10,8 @@ export interface Cancellation {
 export interface Options extends Cancellation {
   /** The user's key. `USHER_LICENSE_KEY` */
   licenseKey?: string | undefined;
+  /** The text that `usher product file` prints. With it, each variable has your prefix, as in `STUDIO_USHER_URL`. */
+  productFile?: string | undefined;
   /** The server's addresses. If one fails, the next is used. `USHER_URL` */
   url?: string | readonly string[] | undefined;
   /** The text or the path of your vendor-root.json. Every answer is verified against it. `USHER_ROOT` */
@@ -39,6 +41,8 @@ export interface Options extends Cancellation {
   trialKey?: string | undefined;
   /** Stores the key after a start, so that the user enters it once. It needs `product`. */
   keepKey?: boolean | undefined;
+  /** Activates this computer for all of its accounts. It needs the key and an administrator. */
+  allAccounts?: boolean | undefined;
   /** The id of a machine that is deactivated to make room for this one. */
   replace?: string | undefined;
   /** The units and counted features of this job, such as `{ cores: 16 }`. It gets all of them or none. */
@@ -59,6 +63,7 @@ const OTHERS = ['use', 'onPosition', 'signal', 'fakeServer'] as const;
 /** The name in the library, and the type. */
 const KNOWN: Record<Exclude<keyof Options, (typeof OTHERS)[number]>, [string, 'string' | 'number' | 'boolean']> = {
   licenseKey: ['license_key', 'string'],
+  productFile: ['product_file', 'string'],
   url: ['url', 'string'],
   root: ['root', 'string'],
   product: ['product', 'string'],
@@ -74,6 +79,7 @@ const KNOWN: Record<Exclude<keyof Options, (typeof OTHERS)[number]>, [string, 's
   released: ['released', 'string'],
   trialKey: ['trial_key', 'string'],
   keepKey: ['keep_key', 'boolean'],
+  allAccounts: ['all_accounts', 'boolean'],
   replace: ['replace', 'string'],
   waitMs: ['wait', 'number'],
   project: ['project', 'string'],

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { inspect } from 'node:util';
 import { call, callAsync, type Described, errorOf, later, seconds } from './bridge';
 import type { UsherError } from './errors';
-import { type Options, settings } from './options';
+import { type Cancellation, type Options, settings } from './options';
 
 /** The work may continue while the seat is `active`, `degraded` or in `grace`. */
 export type State = 'idle' | 'active' | 'degraded' | 'grace' | 'lost';
@@ -18,7 +18,7 @@ export interface StateChange {
   reason?: UsherError | undefined;
 }
 
-/** `planName` and `expiresAt` are for display: the server does not sign them. */
+/** `planName` to `keyHint` are for display: the server does not sign them. */
 export interface LicenseInfo {
   id: string;
   customer: string;
@@ -26,6 +26,15 @@ export interface LicenseInfo {
   plan: string;
   planName?: string;
   expiresAt?: Date;
+  /** The customer's name. A trial has none. */
+  licensee?: string;
+  /** For "2 of 3 computers", as of the server's last answer. */
+  seats?: number;
+  seatsInUse?: number;
+  /** The end of the license key. */
+  keyHint?: string;
+  /** The last release date that the license covers, such as `2027-01-31`. */
+  updatesUntil?: string;
 }
 
 /** How late an event can be. The pauses are shorter for some time after the last one. */
@@ -81,6 +90,21 @@ export class Seat extends EventEmitter<{ change: [StateChange]; lost: [StateChan
   /** Throws a `SeatLostError` unless the licensed work may continue. */
   check(): void {
     call('check', { handle: this.#handle });
+  }
+
+  /** Asks the server for the present terms, as after a purchase. Other terms are also a `change` to the same state. */
+  async refresh({ signal }: Cancellation = {}): Promise<void> {
+    await callAsync('refresh', { handle: this.#handle }, signal);
+  }
+
+  /** Frees this machine's seat, and releases this one. Resolves to `false` without a paid permit or a kept key. */
+  async deactivate({ signal }: Cancellation = {}): Promise<boolean> {
+    return callAsync('deactivate_seat', { handle: this.#handle }, signal);
+  }
+
+  /** What has gone wrong without costing the seat, such as an activation that cannot be saved. */
+  get warnings(): readonly string[] {
+    return this.#read('warnings') ?? [];
   }
 
   /** The license's features and limits; none while no seat is held. */

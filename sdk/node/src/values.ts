@@ -8,6 +8,10 @@ export interface Machine {
   activatedAt?: Date;
   /** Exact to within a day. */
   lastSeenAt?: Date;
+  /** Whether it shares a part with this machine, which it probably was before a repair. */
+  probablyThis: boolean;
+  /** A line for a list from which the user chooses. */
+  label: string;
 }
 
 const TIMES = /(_at|until|last_contact)$/;

@@ -17,7 +17,7 @@ function written(value) {
   if (value instanceof Date) return value.getTime() / 1000;
   if (value instanceof usher.UsherError) {
     const missing = { limit: null, inUse: null, explanationUrl: null, renewalUrl: null };
-    Object.assign(missing, { unit: null, wanted: null, rule: null, position: null });
+    Object.assign(missing, { unit: null, wanted: null, rule: null, position: null, date: null });
     return written({ ...missing, ...value, message: value.message, retryAfter: value.retryAfterMs / 1000 });
   }
   if (Array.isArray(value)) return value.map(written);
@@ -27,7 +27,7 @@ function written(value) {
 }
 
 const MEMBERS = `state reason entitlements units session hardwareId lastContact activation trial daysLeft overdue
-  updatesUntil offlineUntil renewalUrl`.split(/\s+/);
+  updatesUntil offlineUntil renewalUrl warnings`.split(/\s+/);
 const borrowing = () => new usher.Borrowing(options);
 
 async function start() {
@@ -56,7 +56,7 @@ const commands = {
     const pairs = () => [...value.matchAll(/([^,]+)=([^,]+)/g)].map(([, unit, count]) => [unit, Number(count)]);
     if (/timeout$|^wait$/.test(name)) options[`${key}Ms`] = value * 1000;
     else if (name === 'use') options.use = Object.fromEntries(pairs());
-    else options[key] = name === 'keep_key' ? value === 'true' : value;
+    else options[key] = /^(keep_key|all_accounts)$/.test(name) ? value === 'true' : value;
   },
   start,
   async acquire() {
@@ -66,7 +66,7 @@ const commands = {
   wait: async (seconds) => ({ started: await Promise.race([starting, sleep(seconds * 1000, false)]) }),
   state: () => ({
     ...Object.fromEntries(MEMBERS.map((name) => [name, seat[name]])),
-    license: seat.license && { planName: null, ...seat.license },
+    license: seat.license && { planName: null, licensee: null, updatesUntil: null, ...seat.license },
   }),
   event: (seconds) => next(changes, seconds),
   position: (seconds) => next(positions, seconds),
@@ -76,11 +76,8 @@ const commands = {
   },
   covers: (day) => ({ covers: seat.covers(day) }),
   machines: async () => ({ machines: await usher.machines(options) }),
-  async deactivate() {
-    const deactivated = await usher.deactivate(options);
-    if (deactivated) await seat?.release();
-    return { deactivated };
-  },
+  refresh: () => seat.refresh(),
+  deactivate: async () => ({ deactivated: await (seat?.entitled ? seat.deactivate() : usher.deactivate(options)) }),
   'forget-key': () => usher.forgetKey(options),
   'borrow-request': async () => ({ request: await borrowing().request() }),
   'borrow-import': (path) => borrowing().importFile(path),

@@ -14,7 +14,7 @@ use super::objects::{Caller, EXIT_WITHIN, Handle, Held, Objects};
 use crate::boundary::{locked, seconds};
 use crate::error::described;
 use crate::machines::listed;
-use crate::{borrow, seat};
+use crate::{borrow, journal, seat};
 
 /// How soon a job notices that it was cancelled.
 const SLICE: Duration = Duration::from_millis(50);
@@ -57,6 +57,14 @@ pub(super) enum Call {
     Check {
         handle: Handle,
     },
+    Refresh {
+        handle: Handle,
+    },
+    /// If the result is true, the seat is freed.
+    DeactivateSeat {
+        handle: Handle,
+    },
+    Log,
     Covers {
         handle: Handle,
         released: String,
@@ -150,6 +158,15 @@ impl Call {
             Self::Acquire { options } => acquire(objects, &options, caller)?,
             Self::Read { handle, member } => seat(handle).map(|seat| seat::member(&seat, &member)).into(),
             Self::Check { handle } => seat(handle).ok_or_else(Error::released)?.check()?.into(),
+            Self::Refresh { handle } => seat(handle).ok_or_else(Error::released)?.refresh()?.into(),
+            Self::DeactivateSeat { handle } => {
+                let is_deactivated = seat(handle).ok_or_else(Error::released)?.deactivate()?;
+                if is_deactivated {
+                    objects.free(handle, Duration::ZERO);
+                }
+                is_deactivated.into()
+            }
+            Self::Log => journal::text().into(),
             Self::Covers { handle, released } => seat(handle).map_or(Ok(false), |seat| seat.covers(&released))?.into(),
             Self::SetUserToken { handle, token } => set_user_token(objects, handle, token)?.into(),
             Self::Watch { handle } => seat(handle).map(|seat| objects.add(seat)).into(),
@@ -228,6 +245,7 @@ impl Settings {
 
 /// The seat is listed while it starts, so that the end of the program releases it.
 fn acquire(objects: &Objects, settings: &Settings, caller: Caller) -> Result<Value, Error> {
+    journal::start();
     let mut options = settings.read(objects)?;
     let given = settings.named.get("jwt_token").filter(|token| !token.trim().is_empty());
     let user_token = given.map(|token| Arc::new(Mutex::new(token.clone())));

@@ -51,7 +51,11 @@ pub(super) fn start(objects: &Objects) -> Result<Value, Error> {
 pub(super) fn options(server: &FakeUsher, named: &BTreeMap<String, String>) -> Result<Options, Error> {
     let mut options = server.options();
     for (name, value) in named.iter().filter(|(name, _)| !FIXED.contains(&name.as_str())) {
-        options.set(name, if name == "product" { FakeUsher::PRODUCT } else { value })?;
+        match name.as_str() {
+            "product" => options.set(name, FakeUsher::PRODUCT)?,
+            "product_file" => options.set(name, &server.product_file())?,
+            _ => options.set(name, value)?,
+        }
     }
     Ok(options)
 }

@@ -19,7 +19,7 @@ final class Bridge {
 
   static Json call(String name, Object... members) throws UsherException {
     if (!isLoaded) {
-      load();
+      load(System.getProperty(Library.PROPERTY));
     }
     Map<Object, Object> request = new HashMap<>();
     request.put("call", name);
@@ -86,11 +86,12 @@ final class Bridge {
     return thread;
   }
 
-  private static synchronized void load() throws UsherException {
+  /** Without a file, it loads the library in the jar. */
+  static synchronized void load(String file) throws UsherException {
     if (isLoaded) {
       return;
     }
-    Library.load();
+    Library.load(file);
     isLoaded = true;
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> callUnchecked("exit"), "usher-exit"));

@@ -10,18 +10,17 @@ import java.util.Map;
 
 /** Finds and loads the native library. */
 final class Library {
-  private static final String PROPERTY = "usher.library";
+  static final String PROPERTY = "usher.library";
   private static final String PREFIX = "usher-client-library-";
   private static final String SUPPORTED =
-      "It supports Linux x64 and arm64 with glibc 2.17 or later, Windows x64, and macOS arm64.";
+      "It supports Linux x64 and arm64 with glibc 2.17 or later, Windows x64, and macOS 13 or later.";
   private static final Map<String, String> FOLDERS = Map.of("Linux amd64", "linux-x64", "Linux aarch64", "linux-arm64",
-      "Windows amd64", "windows-x64", "Mac aarch64", "macos-arm64");
+      "Windows amd64", "windows-x64", "Mac aarch64", "macos-universal", "Mac x86_64", "macos-universal");
   private static final long HOUR_MILLIS = 3_600_000;
 
   private Library() {}
 
-  static void load() throws UsherException {
-    String named = System.getProperty(PROPERTY);
+  static void load(String named) throws UsherException {
     try {
       if (named == null) {
         loadCopy();
@@ -31,7 +30,7 @@ final class Library {
     } catch (IOException | InvalidPathException | UnsatisfiedLinkError cause) {
       String advice =
           named != null
-              ? "Check the system property " + PROPERTY + "."
+              ? "Check the file of Seat.useLibrary or of the system property " + PROPERTY + "."
               : "If the temporary folder cannot be used for programs, name another one with -Djava.io.tmpdir, or the "
                     + "library's own file with -D" + PROPERTY + ".";
       throw new UsherException.Configuration(
@@ -45,8 +44,9 @@ final class Library {
     String name = System.mapLibraryName("usher");
     try (InputStream packed = Library.class.getResourceAsStream("native/" + FOLDERS.get(platform) + "/" + name)) {
       if (packed == null) {
-        throw new UsherException.Configuration(
-            "The license client has no library for " + platform + ". " + SUPPORTED, null);
+        throw new UsherException.Configuration("The license client has no library for " + platform + ". " + SUPPORTED
+                                                   + " On these, do not relocate the package usher.client.",
+            null);
       }
       Path folder = Files.createTempDirectory(PREFIX).toAbsolutePath();
       try {

@@ -1,7 +1,9 @@
 package usher.client;
 
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The license of a seat. */
 public final class LicenseInfo {
@@ -39,5 +41,30 @@ public final class LicenseInfo {
   /** The end of the license, if it has one. It is for display too. */
   public Optional<Instant> expiresAt() {
     return license.get("expires_at").time();
+  }
+
+  /** The customer's name, for display. A trial has none. */
+  public Optional<String> licensee() {
+    return license.get("licensee").text();
+  }
+
+  /** The number of seats, for "2 of 3 computers". */
+  public OptionalLong seats() {
+    return license.get("seats").integer();
+  }
+
+  /** How many of them were in use at the server's last answer. */
+  public OptionalLong seatsInUse() {
+    return license.get("seats_in_use").integer();
+  }
+
+  /** The end of the license key. */
+  public Optional<String> keyHint() {
+    return license.get("key_hint").text();
+  }
+
+  /** The last release date that the license covers. */
+  public Optional<LocalDate> updatesUntil() {
+    return license.get("updates_until").text().map(LocalDate::parse);
   }
 }

@@ -35,4 +35,15 @@ public final class Machine {
   public Optional<Instant> lastSeenAt() {
     return machine.get("last_seen_at").time();
   }
+
+  /** Whether it shares a part with this machine, which it probably was before a repair. */
+  public boolean isProbablyThis() {
+    return machine.get("probably_this").isTrue();
+  }
+
+  /** A line for a list from which the user chooses. */
+  @Override
+  public String toString() {
+    return machine.get("label").toString();
+  }
 }

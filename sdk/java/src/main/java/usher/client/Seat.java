@@ -1,6 +1,7 @@
 package usher.client;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -29,6 +30,19 @@ public final class Seat implements AutoCloseable {
     return new SeatBuilder();
   }
 
+  /** The library's last 200 messages, a line each, for your support. They contain no secrets. */
+  public static String log() throws UsherException {
+    return Bridge.call("log").toString();
+  }
+
+  /**
+   * Loads the native library from this file, as for a signed copy beside your jar. Call it before anything else. The
+   * system property {@code usher.library} is then ignored; with null, the jar's own library is used.
+   */
+  public static void useLibrary(Path file) throws UsherException {
+    Bridge.load(file == null ? null : file.toString());
+  }
+
   /**
    * Calls the listener on a daemon thread for each change of the state. The first listener also gets the changes since
    * the start. What a listener throws is logged to the {@link System.Logger} {@code usher.client}.
@@ -45,6 +59,25 @@ public final class Seat implements AutoCloseable {
   /** Throws {@link UsherException.SeatLost} unless the licensed work may continue. */
   public void check() throws UsherException {
     Bridge.call("check", "handle", handle);
+  }
+
+  /** Asks the server for the present terms, as after a purchase. Other terms are also a change to the same state. */
+  public void refresh() throws UsherException, InterruptedException {
+    Bridge.callInterruptibly("refresh", "handle", handle);
+  }
+
+  /**
+   * Frees this machine's seat, and releases this one.
+   *
+   * @return false if this machine has neither a paid permit nor a kept key
+   */
+  public boolean deactivate() throws UsherException, InterruptedException {
+    return Bridge.callInterruptibly("deactivate_seat", "handle", handle).isTrue();
+  }
+
+  /** What has gone wrong without costing the seat, such as an activation that cannot be saved. */
+  public List<String> warnings() {
+    return read("warnings").items(Json::toString);
   }
 
   /** The state now. */

@@ -25,9 +25,14 @@ public final class SeatBuilder {
 
   SeatBuilder() {}
 
-  /** The user's key. {@code USHER_LICENSE_KEY} */
+  /** The user's key, or null if there is none. {@code USHER_LICENSE_KEY} */
   public SeatBuilder licenseKey(String key) {
-    return set("license_key", key);
+    return set("license_key", Objects.toString(key, ""));
+  }
+
+  /** The text that {@code usher product file} prints. With it, each variable has your prefix. */
+  public SeatBuilder productFile(String text) {
+    return set("product_file", text);
   }
 
   /** The server's addresses. If one fails, the next is used. {@code USHER_URL} */
@@ -100,9 +105,14 @@ public final class SeatBuilder {
     return set("keep_key", Boolean.toString(keepsKey));
   }
 
-  /** The id of a machine that is deactivated to make room for this one. */
+  /** Activates this computer for all of its accounts. It needs the key and an administrator. */
+  public SeatBuilder allAccounts(boolean isForAllAccounts) {
+    return set("all_accounts", Boolean.toString(isForAllAccounts));
+  }
+
+  /** The id of a machine that is deactivated to make room for this one, or null. */
   public SeatBuilder replace(String machine) {
-    return set("replace", machine);
+    return set("replace", Objects.toString(machine, ""));
   }
 
   /** The units and counted features of this job, such as {@code Map.of("cores", 16)}. It gets all of them or none. */
@@ -191,9 +201,9 @@ public final class SeatBuilder {
   }
 
   /**
-   * Frees this machine's seat, and deletes its permit and the kept key. Close a running seat afterwards.
+   * Frees this machine's seat, and deletes its permits and the kept key. A running seat is lost within 20 seconds.
    *
-   * @return false if this machine has no permit
+   * @return false if this machine has neither
    */
   public boolean deactivate() throws UsherException, InterruptedException {
     return Bridge.callInterruptibly("deactivate", "options", options()).isTrue();

@@ -2,12 +2,14 @@ package usher.client;
 
 import java.net.URI;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Any failure. Its message says what happened and what to do, in words for your user. */
+/** Any failure. Its message says what happened and what to do, with the details for a log. */
 public class UsherException extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -57,6 +59,21 @@ public class UsherException extends Exception {
   /** The permanent code, such as {@code SEAT_LIMIT_REACHED}. */
   public String code() {
     return details.get("code").toString();
+  }
+
+  /** The next step that a dialog offers. */
+  public ErrorAction action() {
+    return ErrorAction.valueOf(details.get("action").text().orElse("contact_support").toUpperCase(Locale.ROOT));
+  }
+
+  /** The words for a dialog, without codes or names of fields. */
+  public String userMessage() {
+    return details.get("user_message").text().orElse("The license client cannot start. Contact the vendor.");
+  }
+
+  /** The day on which the license, the trial or the updates ended. */
+  public Optional<LocalDate> date() {
+    return details.get("date").text().map(LocalDate::parse);
   }
 
   /** What to do next. The message contains it; it may be empty. */

@@ -63,6 +63,9 @@ final class Driver {
         start();
         starting.get();
         return true;
+      case "refresh":
+        seat.refresh();
+        return true;
       case "cancel":
         acquiring.cancel(true);
         return true;
@@ -95,11 +98,7 @@ final class Driver {
       case "machines":
         return of("machines", builder.machines());
       case "deactivate":
-        boolean isDeactivated = builder.deactivate();
-        if (isDeactivated && seat != null) {
-          seat.close();
-        }
-        return of("deactivated", isDeactivated);
+        return of("deactivated", seat != null && seat.state().isEntitled() ? seat.deactivate() : builder.deactivate());
       case "borrow-request":
         return of("request", builder.borrowing().request());
       case "borrow-import":
@@ -127,7 +126,9 @@ final class Driver {
   /** Uses the builder's own method, unless the value is one that its type cannot hold. */
   private void set(String name, String value) {
     Map<String, Runnable> methods = new HashMap<>();
-    methods.put("license_key", () -> builder.licenseKey(value));
+    methods.put("license_key", () -> builder.licenseKey(value.isEmpty() ? null : value));
+    methods.put("product_file", () -> builder.productFile(value));
+    methods.put("all_accounts", () -> builder.allAccounts(Boolean.parseBoolean(value)));
     methods.put("url", () -> builder.url(value.split(",")));
     methods.put("root", () -> builder.root(value));
     methods.put("product", () -> builder.product(value));
@@ -200,7 +201,7 @@ final class Driver {
       return ((List<?>) value).stream().map(Driver::written).collect(toList());
     } else if (value instanceof Instant) {
       return Bridge.seconds(Duration.between(Instant.EPOCH, (Instant) value));
-    } else if (value instanceof Enum) {
+    } else if (value instanceof Enum || value instanceof LocalDate) {
       return value.toString().toLowerCase(Locale.ROOT);
     } else if (value instanceof Finding) {
       Finding one = (Finding) value;
@@ -208,23 +209,26 @@ final class Driver {
     } else if (value instanceof Machine) {
       Machine one = (Machine) value;
       return of("id", one.id(), "name", one.name(), "os", one.os(), "activated_at", one.activatedAt(), "last_seen_at",
-          one.lastSeenAt());
+          one.lastSeenAt(), "probably_this", one.isProbablyThis());
     } else if (value instanceof LicenseInfo) {
       LicenseInfo one = (LicenseInfo) value;
-      return of("id", one.id(), "product", one.product(), "plan", one.plan(), "plan_name", one.planName());
+      return of("id", one.id(), "product", one.product(), "plan", one.plan(), "plan_name", one.planName(), "licensee",
+          one.licensee(), "seats", one.seats(), "seats_in_use", one.seatsInUse(), "key_hint", one.keyHint(),
+          "updates_until", one.updatesUntil());
     } else if (value instanceof UsherException) {
       UsherException one = (UsherException) value;
-      return of("code", one.code(), "message", one.getMessage(), "retryable", one.isRetryable(), "limit", one.limit(),
-          "in_use", one.inUse(), "retry_after", one.retryAfter().map(Bridge::seconds), "machines", one.machines(),
-          "unit", one.unit(), "wanted", one.wanted(), "rule", one.rule(), "position", one.position(), "explanation_url",
+      return of("code", one.code(), "message", one.getMessage(), "action", one.action(), "user_message",
+          one.userMessage(), "date", one.date(), "retryable", one.isRetryable(), "limit", one.limit(), "in_use",
+          one.inUse(), "retry_after", one.retryAfter().map(Bridge::seconds), "machines", one.machines(), "unit",
+          one.unit(), "wanted", one.wanted(), "rule", one.rule(), "position", one.position(), "explanation_url",
           one.explanationUrl().map(String::valueOf), "renewal_url", one.renewalUrl().map(String::valueOf));
     } else if (value instanceof Seat) {
       Seat one = (Seat) value;
       return of("state", one.state(), "reason", one.reason(), "entitlements", one.entitlements(), "units", one.units(),
-          "session", one.session(), "hardware_id", one.hardwareId(), "last_contact", one.lastContact(), "license",
-          one.license(), "activation", one.activation(), "trial", one.isTrial(), "days_left", one.daysLeft(), "overdue",
-          one.isOverdue(), "updates_until", one.updatesUntil(), "offline_until", one.offlineUntil(), "renewal_url",
-          one.renewalUrl().map(String::valueOf));
+          "warnings", one.warnings(), "session", one.session(), "hardware_id", one.hardwareId(), "last_contact",
+          one.lastContact(), "license", one.license(), "activation", one.activation(), "trial", one.isTrial(),
+          "days_left", one.daysLeft(), "overdue", one.isOverdue(), "updates_until", one.updatesUntil(), "offline_until",
+          one.offlineUntil(), "renewal_url", one.renewalUrl().map(String::valueOf));
     }
     return value;
   }
