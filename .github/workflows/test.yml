@@ -53,7 +53,7 @@ jobs:
           persist-credentials: false
       - run: rustup toolchain install
       - run: scripts/need.sh python3=python3 python3-venv
-      - run: make sdks PLATFORMS="windows-x64 macos-arm64"
+      - run: make sdks PLATFORMS="windows-x64 macos-universal"
       - uses: actions/upload-artifact@v6
         with:
           name: sdks

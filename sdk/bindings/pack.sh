@@ -26,7 +26,7 @@ gather() {
 
 require_version() { grep -qF "$2" "$sdk/$1" || { echo "sdk/$1 must have $2, as sdk/Cargo.toml has." >&2; exit 1; }; }
 
-dotnet_path() { local platform=${1/windows/win}; echo "runtimes/${platform/macos/osx}/native/$2"; }
+dotnet_path() { local platform=${1/windows/win}; echo "runtimes/${platform/macos-universal/osx}/native/$2"; }
 pack_dotnet() {
     require_version dotnet/Directory.Build.props "<Version>$version</Version>"
     gather dotnet_path "$contents"

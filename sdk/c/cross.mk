@@ -1,6 +1,6 @@
 # The C library and `usher-run` for other platforms, built on Linux x86-64. The Makefile includes this file.
 
-PLATFORMS ?= $(if $(filter x86_64,$(shell uname -m)),windows-x64 linux-x64 linux-arm64 macos-arm64)
+PLATFORMS ?= $(if $(filter x86_64,$(shell uname -m)),windows-x64 linux-x64 linux-arm64 macos-universal)
 CROSS := $(TARGET)/sdk-cross
 # Debian's packages for each platform, and for all that `make sdks` builds.
 PACKAGES_windows-x64 := gcc-mingw-w64-x86-64-win32=x86_64-w64-mingw32-gcc
@@ -22,6 +22,11 @@ sdks: sdks-tools dotnet-sdk node-tools web-ui/node_modules/.installed ## Build t
 	@for platform in $(PLATFORMS); do sdk/c/packaging/cross-package.sh $$platform $(CROSS) dist; done
 	@$(WITH_NODE) for language in dotnet java node; do sdk/bindings/pack.sh $$language $(CROSS)/libraries dist/sdks; done
 	@ls dist/sdks/*
+
+sdks-test: wine $(KIT) web-ui/node_modules/.installed ## Link programs with the libraries for Windows and macOS, and run those for Windows under Wine
+	@for platform in windows-x64 macos-universal; do sdk/c/packaging/cross-package.sh $$platform $(CROSS) dist; done
+	sdk/wine/run.sh --prepare
+	CROSS=$(CROSS) SDK_VERSION=$(SDK_VERSION) $(PYTEST) sdk/c/packaging $(CHOSEN)
 
 arm64-tools:
 	@$(NEED) qemu-user=qemu-aarch64 $(PACKAGES_linux-arm64) iproute2=ip

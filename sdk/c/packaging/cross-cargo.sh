@@ -14,7 +14,7 @@ rust=1.94.0
 declare -A targets=(
     [windows-x64]=x86_64-pc-windows-msvc
     [linux-x64]=x86_64-unknown-linux-gnu [linux-arm64]=aarch64-unknown-linux-gnu
-    [macos-arm64]=aarch64-apple-darwin
+    [macos-arm64]=aarch64-apple-darwin [macos-x64]=x86_64-apple-darwin
 )
 target=${targets[$platform]:?is unknown; the platforms are ${!targets[*]}}
 
@@ -41,14 +41,24 @@ prepare_windows() {
     for name in runtime stack; do (cd "$kit" && $mingw-dlltool -d $name.def -l $name.lib); done
     $mingw-gcc -O1 -c "$here/windows-start.c" -o "$kit/library.o"
     $mingw-gcc -O1 -c "$here/windows-start.c" -o "$kit/program.o" -DPROGRAM
+    local version
+    version=$(sed -n 's/^version = "\(.*\)"/\1/p' "$top/sdk/Cargo.toml")
+    describe() {
+        sed "s/@VERSION@/$version/; s/@NUMBERS@/${version//./,},0/; s/@TYPE@/$2/; s/@FILE@/$3/" "$here/windows-version.rc" |
+            $mingw-windres --input-format rc --output "$kit/$1.res"
+    }
+    describe library 2 usher.dll
+    describe program 1 usher-run.exe
     cat > "$kit/rust-lld" <<END
 #!/bin/bash
 [[ " \$* " == *" /DLL "* ]] && start=library || start=program
-exec "$llvm/rust-lld" "\$@" /DEBUG:NONE "/LIBPATH:$kit" "$kit/\$start.o" runtime.lib stack.lib gcc.lib
+exec "$llvm/rust-lld" "\$@" /DEBUG:NONE "/LIBPATH:$kit" "$kit/\$start.o" "$kit/\$start.res" runtime.lib stack.lib gcc.lib
 END
     chmod +x "$kit/rust-lld"
-    # Cargo does not know that the start-up code is a source.
-    for name in "$folder/$target"/*/deps/usher{.dll,_run.exe}; do [ "$name" -nt "$here/windows-start.c" ] || rm -f "$name"; done
+    # Cargo does not know that these are sources.
+    for name in "$folder/$target"/*/deps/usher{.dll,_run.exe}; do
+        [[ $name -nt $here/windows-start.c && $name -nt $here/windows-version.rc ]] || rm -f "$name"
+    done
     export CC_x86_64_pc_windows_msvc=$mingw-gcc AR_x86_64_pc_windows_msvc=$kit/llvm-lib
     export CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_LINKER=$kit/rust-lld
 }
@@ -73,6 +83,8 @@ exports:
 END
     done
     local flags=(-L "framework=$kit" "-Clink-arg=-F$kit" "-Clink-arg=-Wl,-install_name,@rpath/libusher.dylib")
+    # codesign and install_name_tool need this room.
+    flags+=("-Clink-arg=-Wl,-headerpad_max_install_names")
     CARGO_ENCODED_RUSTFLAGS=$(IFS=$'\x1f' && echo "${flags[*]}")
     export CARGO_ENCODED_RUSTFLAGS
 }

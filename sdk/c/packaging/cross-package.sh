@@ -3,27 +3,32 @@
 # Usage: cross-package.sh PLATFORM TARGET_FOLDER DIST
 set -euo pipefail
 
-platform=$1 folder=$2 dist=$3 here=$(dirname "$0")
+platform=${1/macos-arm64/macos-universal} folder=$2 dist=$3 here=$(dirname "$0")
+llvm=$(realpath -m "$here/../../../.venv/cross/rust/lib/rustlib/x86_64-unknown-linux-gnu/bin")
+work=$(mktemp -d)
+trap 'rm -r "$work"' EXIT
 version=$(sed -n 's/^version = "\(.*\)"/\1/p' "$here/../../Cargo.toml")
 name=usher-c-$version-$platform
 prefix=$dist/$name
 
 # One package at a time: together, the library would get the feature `unverified` that usher-run asks for.
-build() { "$here/cross-cargo.sh" "$platform" "$folder" --release --package "$1"; }
+build() { "$here/cross-cargo.sh" "${2:-${platform/universal/arm64}}" "$folder" --release --package "$1"; }
 
-# Everything but the library, for a platform that has only the shared one.
-install_interface() {
-    install -D -m 644 -t "$prefix/include" "$here"/../include/*
-    install -D -m 644 -t "$prefix/lib/cmake/usher" "$here/usher-config.cmake"
-    install -D -m 644 /dev/stdin "$prefix/lib/pkgconfig/usher.pc" <<END
-prefix=\${pcfiledir}/../..
-
-Name: usher
-Description: Holds a seat of a license while a program runs
-Version: $version
-Cflags: -I\${prefix}/include
-Libs: -L\${prefix}/lib -lusher
-END
+# Copies a static library, and renames what another Rust library or a binding in the same program would define too.
+copy_static() {
+    local own
+    own=$("$llvm/llvm-ar" t "$1" | grep '^usher[.-]')
+    install -m 644 "$1" "$2"
+    "$llvm/llvm-ar" x --output "$work" "$2" "$own"
+    "$llvm/llvm-nm" --extern-only --defined-only --just-symbol-name "$work/$own" |
+        grep -E 'EMPTY_PANIC|rust_eh_personality|Java_|napi_' | sed 's/.*/& usher_private_&/' > "$work/names"
+    if [[ $platform == windows-* ]]; then
+        # It cannot read the members that import from DLLs.
+        "$llvm/llvm-objcopy" --redefine-syms "$work/names" "$work/$own"
+        "$llvm/llvm-ar" r "$2" "$work/$own"
+    else
+        "$llvm/llvm-objcopy" --redefine-syms "$work/names" "$2"
+    fi
 }
 
 require_old_glibc() {
@@ -37,8 +42,9 @@ built=$(build usher-c)/release
 rm -rf "$prefix" "$prefix.zip" "$prefix.tar.gz"
 case $platform in
     windows-*)
-        install_interface
+        "$here/install-interface.sh" "$prefix" "usher-static.lib -ladvapi32 -lntdll -luserenv -lws2_32"
         install -D -t "$prefix/bin" "$built/usher.dll" "$built/usher-run.exe"
+        copy_static "$built/usher.lib" "$prefix/lib/usher-static.lib"
         install -m 644 "$built/usher.dll.lib" "$prefix/lib/usher.lib"
         ;;
     linux-*)
@@ -49,9 +55,13 @@ case $platform in
         require_old_glibc "$prefix/bin/usher-run"
         ;;
     macos-*)
-        install_interface
-        install "$built/libusher.dylib" "$prefix/lib"
-        echo "Built, not run: this library was linked on Linux, and no test has run it on macOS." > "$prefix/UNTESTED.txt"
+        intel=$(build usher-c macos-x64)/release
+        "$here/install-interface.sh" "$prefix" "libusher.a -framework Security -framework CoreFoundation -framework SystemConfiguration"
+        copy_static "$built/libusher.a" "$work/arm64.a"
+        copy_static "$intel/libusher.a" "$work/x64.a"
+        python3 "$here/macos.py" "$prefix/lib/libusher.a" "$work/arm64.a" "$work/x64.a"
+        python3 "$here/macos.py" "$prefix/lib/libusher.dylib" "$built/libusher.dylib" "$intel/libusher.dylib"
+        echo "Built, not run: these libraries were made on Linux, and no test has run them on macOS." > "$prefix/UNTESTED.txt"
         ;;
 esac
 install -m 644 "$here/../../../LICENSE" "$prefix"

@@ -6,7 +6,7 @@ set(CMAKE_CXX_STANDARD 17)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 add_compile_options(-Wall -Wextra -Wconversion -Werror)
 
-find_package(usher REQUIRED)
+find_package(usher 0.3 REQUIRED)
 add_subdirectory(../examples examples)
 
 add_executable(driver-c driver.c)

@@ -85,13 +85,25 @@ def test_the_static_library_links_beside_another_rust_library_with_pkg_config(se
     assert server.seats_in_use == 1
 
 
+def test_a_plugin_exports_nothing_of_the_static_library(tmp_path):
+    source, plugin = Path(__file__).parents[1] / "examples/plugin.cpp", tmp_path / "plugin.so"
+    run("c++", "-std=c++17", "-shared", "-fPIC", f"-I{PREFIX}/include", source, PREFIX / "lib/libusher.a", "-o", plugin)
+    exported = run("nm", "-D", "--format=just-symbols", plugin).stdout.split()
+    assert ("plugin_open" in exported, [name for name in exported if name.startswith("usher_")]) == (True, [])
+
+
+def test_cmake_refuses_a_library_that_is_too_old(tmp_path):
+    (tmp_path / "CMakeLists.txt").write_text("project(studio NONE)\nfind_package(usher 99 REQUIRED)\n")
+    refused = run("cmake", "-S", tmp_path, "-B", tmp_path, f"-DCMAKE_PREFIX_PATH={PREFIX}", code=1)
+    assert re.search(r"version: \d", refused.stderr)
+
+
 def test_the_project_of_the_readme_holds_a_seat(server, tmp_path):
     blocks = dict(re.findall(r"```(\w+)\n(.*?)```", (Path(__file__).parents[1] / "README.md").read_text(), re.DOTALL))
-    (tmp_path / "root.json").write_text(server.environment["USHER_ROOT"])
-    source = blocks["cpp"].replace("https://license.example", server.url)
-    (tmp_path / "main.cpp").write_text(source.replace("vendor-root.json", str(tmp_path / "root.json")))
+    source = blocks["cpp"].replace("{…}", server.product_file).replace("STUDIO-…", server.license_key)
+    (tmp_path / "main.cpp").write_text(source)
     (tmp_path / "CMakeLists.txt").write_text(blocks["cmake"])
     run("cmake", "-S", tmp_path, "-B", tmp_path / "build", f"-DCMAKE_PREFIX_PATH={PREFIX}")
     run("cmake", "--build", tmp_path / "build", MAKEFLAGS="")
-    assert run(tmp_path / "build/studio", server=server).stdout == "GPU\n"
+    assert run(tmp_path / "build/studio", FAKE_USHER_STATE_DIR=str(tmp_path)).stdout == "GPU\n"
     assert (len(server.requests), server.seats_in_use) == (2, 0)
