@@ -178,7 +178,7 @@ coverage: $(KIT) ## Measure the line coverage of each crate and of the SDK
 ##@ Lints
 
 check-tools:
-	@$(NEED) $(C_LIBRARY_PACKAGES) g++=c++ clang-format=clang-format clang-tidy=clang-tidy checkstyle=checkstyle
+	@$(NEED) $(C_LIBRARY_PACKAGES) g++=c++ clang-format=clang-format clang-tidy=clang-tidy checkstyle=checkstyle $(QT_PACKAGES)
 
 check: check-tools lint tidy python-check selling-check web-check clippy sdk-check c-check bindings-check ## Check formatting, lints and types; changes nothing
 
@@ -271,6 +271,7 @@ include sdk/rust/rust.mk
 include sdk/c/c.mk
 include sdk/c/cross.mk
 include sdk/bindings/bindings.mk
+include tests/desktop/desktop.mk
 include sdk/spec/conformance.mk
 include chaos-tests/chaos.mk
 include bench/benchmarks.mk

@@ -21,7 +21,7 @@ find "$dist" -maxdepth 1 -type f -name 'usher-c-*' -exec install -D -m 644 --tar
 [ ! -d "$dist/sdks" ] || cp --recursive "$dist/sdks" "$root"
 "$here/../sign.sh" "$root/packages" "$key"
 (cd "$repository" && cp --recursive --parents ./*.md LICENSE docs sdk/{bindings,c,dotnet,java,node,python,rust}/README.md \
-    sdk/c/examples sdk/{dotnet,java,node}/sample sdk/spec/*.md packaging/monitoring "$root")
+    sdk/{c,python}/examples sdk/rust/examples/studio.rs sdk/{dotnet,java,node}/sample sdk/spec/*.md packaging/monitoring "$root")
 install -D --target-directory "$root/scripts" "$repository/packaging/scripts/verify_audit.py"
 "$PYTHON" "$here/../notices.py" > "$root/THIRD-PARTY-LICENSES"
 

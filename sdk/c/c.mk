@@ -5,11 +5,13 @@ C_BUILT := $(TARGET)/sdk/c
 C_PREFIX := $(C_BUILT)/prefix
 C_PROGRAMS := $(C_BUILT)/programs
 C_SOURCES := $(wildcard $(foreach folder,bench examples tests,sdk/c/$(folder)/*.c sdk/c/$(folder)/*.cpp))
+QT_SOURCES := sdk/c/examples/qt/studio.cpp tests/desktop/qt_user.cpp
 C_HEADERS := $(wildcard sdk/c/*/*.h sdk/c/*/*.hpp)
 
 # Debian's packages, as arguments of $(NEED).
 C_LIBRARY_PACKAGES := gcc=cc libc6-dev=/usr/include/stdio.h binutils=objcopy
 C_TEST_PACKAGES := $(C_LIBRARY_PACKAGES) g++=c++ cmake=cmake
+QT_PACKAGES := qt6-base-dev pkg-config=pkg-config
 # Most of these tests wait for programs.
 IN_PARALLEL := --numprocesses 3 --dist worksteal
 # Makes a file while no other `make` does, because stages that need it run at the same time. It assumes `sdk-build`.
@@ -42,10 +44,12 @@ $(C_BUILT)/.built: $(TARGET)/sdk/debug/libusher.so $(C_SOURCES) $(C_HEADERS) $(w
 	touch $@
 
 c-check:
-	@$(NEED) g++=c++ clang-format=clang-format clang-tidy=clang-tidy
-	clang-format --dry-run --Werror $(C_SOURCES) $(C_HEADERS)
+	@$(NEED) g++=c++ clang-format=clang-format clang-tidy=clang-tidy $(QT_PACKAGES)
+	clang-format --style=file:sdk/c/.clang-format --dry-run --Werror $(C_SOURCES) $(C_HEADERS) $(QT_SOURCES)
 	clang-tidy --quiet $(filter %.c,$(C_SOURCES)) -- -Isdk/c/include
 	clang-tidy --quiet $(filter %.cpp,$(C_SOURCES)) -- -Isdk/c/include -std=c++17
+	clang-tidy --quiet --config-file=sdk/c/.clang-tidy $(QT_SOURCES) -- -Isdk/c/include -std=c++17 -fPIC \
+		$$(pkg-config --cflags Qt6Widgets | sed 's/-I/-isystem /g')
 
 sdk-c: sdk-c-tools $(KIT) c-build ## Test the C library: careless callers under AddressSanitizer, unloading, linking, Go
 	PREFIX=$(C_PREFIX) PROGRAMS=$(C_PROGRAMS) $(PYTEST) $(IN_PARALLEL) sdk/c/tests $(CHOSEN)

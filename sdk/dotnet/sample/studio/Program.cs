@@ -1,0 +1,64 @@
+// Studio in a terminal: a trial, a key, choosing a computer, checking now, deactivating, and activating by file.
+using Usher;
+
+// Paste what `usher product file` prints.
+const string productFile = """
+{…}
+""";
+var options = new SeatOptions { ProductFile = productFile, Released = "2026-12-01", KeepKey = true };
+options.AcquireTimeout = TimeSpan.FromSeconds(5);
+
+Seat? seat = null;
+for (var typed = ""; typed != "quit"; typed = Ask("> ") ?? "quit")
+{
+    try
+    {
+        options.Replace = typed.StartsWith("act_", StringComparison.Ordinal) ? typed : null;
+        switch (typed)
+        {
+            case "check": await (seat?.RefreshAsync() ?? Task.CompletedTask); break;
+            case "deactivate": await (seat?.DeactivateAsync() ?? Task.CompletedTask); break;
+            case "support": Console.WriteLine(await Doctor.RunAsync(options)); break;
+            case "file":
+                var files = new Borrowing(options);
+                files.ImportFile(Ask($"Enter this in the portal: {files.CreateRequest()}\nThe permit's file> ") ?? "");
+                break;
+            case "login":
+                using (var page = await Login.StartAsync(options))
+                {
+                    Console.WriteLine($"Open {page.Url} and compare the code {page.Code}.");
+                    await page.WaitAsync();
+                }
+                break;
+            case not "" when options.Replace is null: options.LicenseKey = typed; break;
+        }
+        if (typed != "check" || seat is null)
+        {
+            (var old, seat, options.LicenseKey) = (seat, await Seat.AcquireAsync(options), null);
+            old?.Dispose();
+        }
+        Console.WriteLine(seat is { IsTrial: false, License: { } about }
+            ? $"Licensed to {about.Licensee}: {about.PlanName}, {about.SeatsInUse} of {about.Seats} in use."
+            : $"Trial: {seat.DaysLeft} days left.");
+        Console.WriteLine(string.Join('\n', seat.Warnings.Append("Type a license key, check, deactivate or quit.")));
+    }
+    catch (UsherException error)
+    {
+        Console.WriteLine(string.Join('\n', error.Machines.Select(one => $"{one.Id}  {one}").Prepend(error.UserMessage)));
+        Console.WriteLine(error.Action switch
+        {
+            ErrorAction.EnterKey => "Type a license key.",
+            ErrorAction.ChooseComputer => "Type the id of the computer to replace.",
+            ErrorAction.Renew => "Buy or renew, then press Enter; or type a license key.",
+            ErrorAction.SignIn => "Type login.",
+            ErrorAction.Retry => "Press Enter to try again, or type file to activate without a network.",
+            _ => "Type support for a report, or a license key.",
+        });
+    }
+}
+
+static string? Ask(string question)
+{
+    Console.Write(question);
+    return Console.ReadLine()?.Trim();
+}

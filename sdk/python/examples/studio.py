@@ -1,0 +1,51 @@
+"""Studio in a terminal: a trial, a key, choosing a computer, checking now, deactivating, and activating by file."""
+
+from typing import Any, Dict, Optional
+
+import usher_client
+
+PRODUCT_FILE = """{…}"""  # Paste what `usher product file` prints.
+RELEASED = "2026-12-01"  # The day of this build.
+SETTINGS: Dict[str, Any] = {"product_file": PRODUCT_FILE, "released": RELEASED, "keep_key": True, "acquire_timeout": 5}
+NEXT = {
+    "enter_key": "Type a license key.",
+    "choose_computer": "Type the id of the computer to replace.",
+    "renew": "Buy or renew, then press Enter; or type a license key.",
+    "sign_in": "Type login.",
+    "retry": "Press Enter to try again, or type file to activate without a network.",
+    "contact_support": "Type support for a report, or a license key.",
+}
+
+seat: Optional[usher_client.Seat] = None
+key = typed = ""
+while typed != "quit":
+    try:
+        if typed == "check":
+            if seat:
+                seat.refresh()
+        elif typed == "deactivate":
+            if seat:
+                seat.deactivate()
+        elif typed == "file":
+            files = usher_client.Borrowing(key, **SETTINGS)
+            files.import_file(input(f"Enter this in the portal: {files.request()}\nThe permit's file> "))
+        elif typed == "login":
+            usher_client.login(product_file=PRODUCT_FILE)
+        elif typed == "support":
+            print(usher_client.doctor(key, **SETTINGS))
+        elif typed and not typed.startswith("act_"):
+            key = typed
+        if typed != "check" or not seat:
+            replace = typed if typed.startswith("act_") else None
+            old, seat, key = seat, usher_client.seat(key, replace=replace, **SETTINGS).acquire(), ""
+            if old:
+                old.release()
+        about = seat.license
+        if about and not seat.trial:
+            print(f"Licensed to {about.licensee}: {about.plan_name}, {about.seats_in_use} of {about.seats} in use.")
+        else:
+            print(f"Trial: {seat.days_left} days left.")
+        print(*seat.warnings, "Type a license key, check, deactivate or quit.", sep="\n")
+    except usher_client.UsherError as error:
+        print(error.user_message, *(f"{one.id}  {one}" for one in error.machines), NEXT[error.action], sep="\n")
+    typed = input("> ").strip()
