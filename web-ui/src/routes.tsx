@@ -81,6 +81,7 @@ const routes = root.addChildren([
   listAt<'/seats', SearchFilter>('/seats', () => import('./pages/LiveSeats'), { search: text }),
   listAt<'/products', SearchFilter>('/products', () => import('./pages/ProductList'), { search: text }),
   at('/products/$id', () => import('./pages/ProductDetail')),
+  at('/products/$id/integrate', () => import('./pages/Integrate')),
   listAt<'/sales', { state?: string }>('/sales', () => import('./pages/sales/Sales'), { state: text }),
   at('/sales/stripe', () => import('./pages/sales/Stripe')),
   listAt<'/buy', BuyChoice>('/buy', () => import('./pages/buy/Buy'), {

@@ -27,6 +27,7 @@ const pagesOf = (made) => ({
   'license-named': `/licenses/${made.named}`,
   products: '/products',
   product: `/products/${made.product}`,
+  integrate: `/products/${made.product}/integrate`,
   sales: '/sales',
   stripe: '/sales/stripe',
   activity: '/activity',

@@ -5,7 +5,7 @@ import { GetStarted, KeyBox } from '../activation/GetStarted';
 import { billing } from '../api/billing';
 import type { License } from '../api/queries';
 import { useAccount } from '../auth/login';
-import { KeyUsageGuide } from '../ui/KeyUsageGuide';
+import { KeyUsageGuide } from '../integrate/KeyUsageGuide';
 import { QueryResult } from '../ui/QueryResult';
 import { useReturnFocus } from '../ui/returnFocus';
 

@@ -1,5 +1,5 @@
+import { KeyUsageGuide } from '../integrate/KeyUsageGuide';
 import { MailKey } from '../mail/MailKeys';
-import { KeyUsageGuide } from '../ui/KeyUsageGuide';
 import { OneTimeSecret } from '../ui/OneTimeSecret';
 
 export function LicenseKeyDialog({ license, onClose }: { license: string | null; onClose: () => void }) {

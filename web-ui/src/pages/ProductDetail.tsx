@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { useParams } from '@tanstack/react-router';
+import { Link, useParams } from '@tanstack/react-router';
 import { queries } from '../api/queries';
 import { usePermissions } from '../auth/login';
 import { OfferButton } from '../billing/OfferButton';
@@ -35,14 +35,22 @@ export function Page() {
           title={product.name}
           back={BACK}
           actions={
-            mayChange && (
-              <>
-                <Button variant="default" onClick={() => open('edit')}>
-                  Edit
-                </Button>
-                <Button onClick={() => open('plan')}>New plan</Button>
-              </>
-            )
+            <>
+              <Button
+                variant="default"
+                renderRoot={(props) => <Link to="/products/$id/integrate" params={{ id }} {...props} />}
+              >
+                Integrate
+              </Button>
+              {mayChange && (
+                <>
+                  <Button variant="default" onClick={() => open('edit')}>
+                    Edit
+                  </Button>
+                  <Button onClick={() => open('plan')}>New plan</Button>
+                </>
+              )}
+            </>
           }
         >
           <Panel>

@@ -1,15 +1,17 @@
 // The newest live seats, updated by the server's event stream.
-import { Button, Center } from '@mantine/core';
+import { Alert, Button, Center } from '@mantine/core';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { api, body } from '../api/client';
 import type { SessionFilter } from '../api/queries';
 import { type Connection, useSessionStream } from '../api/sessionStream';
+import { useAccount } from '../auth/login';
 import { quantity } from '../format/refusal';
 import { EmptyState, Loading, QueryResult } from '../ui/QueryResult';
 import { Status } from '../ui/Status';
 import { LiveRows, useRowIds } from './liveRows';
 import { LiveRowTable, useSessionColumns } from './sessionTable';
+import { sharedFingerprints } from './sharedSeats';
 
 const PAGE = 100;
 /** The most rows that are shown; users search for the rest. */
@@ -63,6 +65,8 @@ export function LiveSeatTable(props: {
   }, [refetch]);
   const now = useSessionStream(props.filter, { ready: readAgain, changes: (events) => rows.change(events) });
   const names = useRowIds(rows);
+  const shared = useMemo(() => sharedFingerprints(names.flatMap((name) => rows.row(name) ?? [])), [names, rows]);
+  const isVendor = useAccount()?.customer === undefined;
   const more = data?.next_cursor != null && names.length >= most;
   const count =
     data === undefined
@@ -77,6 +81,13 @@ export function LiveSeatTable(props: {
   }, [onState, now, count]);
   return (
     <>
+      {isVendor &&
+        shared.slice(0, 3).map((hosts) => (
+          <Alert key={hosts.join()} color="gray" m="sm">
+            {hosts.length} computers use one seat under the same fingerprint: {hosts.slice(0, 10).join(', ')}
+            {hosts.length > 10 ? ' and others.' : '.'}
+          </Alert>
+        ))}
       <QueryResult query={list}>
         {() => (names.length === 0 ? empty : <LiveRowTable label={props.label} rows={rows} columns={columns} />)}
       </QueryResult>
