@@ -231,7 +231,10 @@ def run_phases(cluster: Cluster, seconds: float) -> list[Phase]:
     for node in cluster.nodes:
         status, answer = node.client(cluster.token, timeout=60).call("GET", f"/licenses/{valid}/analytics/peaks")
         most = re.match(r"from: more than (\d+) records", answer.get("detail", ""))
-        expect(status == 200 or (most and int(most[1]) < churn.records), f"the flooded license's figures are answered: {status} {answer}")
+        expect(
+            status == 200 or (most and int(most[1]) < churn.records),
+            f"the flooded license's figures are answered: {status} {answer}",
+        )
     churn.memory_mib.append(max(map(memory_mib, cluster.nodes)))
     cluster.wait_until_agreed()
     return [calm, busy, refusals, churn]

@@ -1,6 +1,7 @@
 """Each package in a new project outside the checkout, by its README alone."""
 
 import contextlib
+import json
 import os
 import re
 import shutil
@@ -44,10 +45,10 @@ READMES = {
     ),
 }
 IMPORT = re.compile(r"^(?:import .*|using [\w.]+);\n", re.MULTILINE)
-SUPPORTED = "Linux x64 and arm64 with glibc 2.17 or later, Windows x64, and macOS arm64"
+SUPPORTED = "Linux x64 and arm64 with glibc 2.17 or later, Windows x64, and macOS 13 or later"
 
 
-def install(name, project, url):
+def install(name, project, product_file, key):
     """Follows the README, and returns the command that starts the program. Later examples run after the pause."""
     page, readme = f"sdk/{name}/README.md", READMES[name]
     *setup, start = (line for block in manual.blocks(page, "sh") for line in block.text.splitlines())
@@ -56,7 +57,7 @@ def install(name, project, url):
     more = readme.pause + "".join(f"\n{{\n{block}}}\n" for block in later)
     source = IMPORT.sub("", re.sub(r".*GPU.*\n", lambda line: line[0] + more, first, count=1))
     run("bash", "-ec", "\n".join(setup).replace("/path/to/sdks", str(PACKAGES)), cwd=project)
-    (project / readme.file).write_text(imports + source.replace("https://license.example", url))
+    (project / readme.file).write_text(imports + source.replace("{…}", product_file).replace("STUDIO-…", key))
     return ["bash", "-c", start]
 
 
@@ -82,14 +83,14 @@ def test_the_programs_of_the_readmes_survive_the_leader_and_start_offline(binary
         sold = cluster.must("POST", "/licenses", {"plan": plan, "customer": customer})
         leader = cluster.leader()
         urls = ",".join(sorted(cluster.urls, key=lambda url: url != leader.url))
+        product_file = json.dumps(cluster.command("product", "file", "studio", "--app-url", urls), indent=2)
 
         def prepared(name):
             project = tmp_path / "projects" / name / "studio"
             project.mkdir(parents=True)
-            shutil.copy(cluster.root_file, project / "vendor-root.json")
-            command = install(name, project, urls)
-            own = {"LICENSE_KEY": sold["license_key"], "FINGERPRINT": f"{name}-machine", "STATE_DIR": project / "state"}
-            env = os.environ | {f"USHER_{variable}": str(value) for variable, value in own.items()}
+            command = install(name, project, product_file, sold["license_key"])
+            own = {"FINGERPRINT": f"{name}-machine", "STATE_DIR": project / "state"}
+            env = os.environ | {f"STUDIO_USHER_{variable}": str(value) for variable, value in own.items()}
             return lambda: running.enter_context(Paused(*command, cwd=project, env=env))
 
         def sessions():

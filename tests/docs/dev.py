@@ -43,8 +43,11 @@ class Dev:
         machine.run("usher product update coditect --renewal-url https://coditect.example/renew")
         self._stands_for = {
             "CODITECT-…": facts["license_key"],
+            "{…}": Path(facts["product_file"]).read_text(encoding="utf-8"),
             "https://license.example": self.url,
             "usher_…": self.token,
+            # The tests may run in a container.
+            "--seat activation": "--seat activation --allow-chosen-fingerprints",
         }
 
     def license(self, terms: str) -> str:
@@ -66,7 +69,8 @@ class Dev:
         text = fill(block.text, self._stands_for)
         if re.search(r"^(async|await) ", text, re.MULTILINE):
             text = f"async def main():\n{textwrap.indent(text, '    ')}\n\nasyncio.run(main())\n"
-        (self.machine.home / "program.py").write_text(OWN_PROGRAM + text, encoding="utf-8")
+        product_file = f"PRODUCT_FILE = {self._stands_for['{…}']!r}\n"
+        (self.machine.home / "program.py").write_text(product_file + OWN_PROGRAM + text, encoding="utf-8")
         return self.machine.run("python program.py")
 
     def python_says(self, *words: str) -> Callable[[Block], None]:

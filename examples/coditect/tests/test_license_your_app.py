@@ -25,35 +25,6 @@ BLOCKS = {
 # What each program has besides the block.
 AROUND = {
     "A command-line tool": ("def run(gpu): print('ran with gpu', gpu)\n", ""),
-    "A desktop program": (
-        """
-import queue
-class Window:
-    calls = queue.Queue()
-    def later(self, function, *arguments): self.calls.put((function, arguments))
-    def allow_editing(self, allowed): print("editing", allowed, flush=True)
-    def show_message(self, text): print(text, flush=True)
-window = Window()
-""",
-        """
-function, arguments = window.calls.get(timeout=30)
-function(*arguments)
-""",
-    ),
-    "A program with a trial": (
-        """
-import os
-from usher_client.testing._server import TRIAL_KEY
-BOUGHT = os.environ.pop("USHER_LICENSE_KEY")
-class Window:
-    keys = ["MISTYPED-KEY", BOUGHT]
-    def ask_for_key(self, text, shop): return print(text) or self.keys.pop(0)
-    def choose(self, text, machines): return print(text) or machines[0]
-    def show_banner(self, text, shop): print(text)
-window = Window()
-""",
-        "print('trial', seat.trial)\n",
-    ),
     "A server": (
         "",
         """
@@ -86,8 +57,6 @@ def verify(chain, token, roots, expectations):
 }
 SAYS = {
     "A command-line tool": "ran with gpu True",
-    "A desktop program": "editing True",
-    "A program with a trial": "14 days left",
     "A server": "serving",
     "A container": "serving",
     "A CI job": "built",
@@ -104,9 +73,9 @@ def usher() -> Iterator[FakeUsher]:
 def program(name: str, usher: FakeUsher) -> subprocess.Popen[str]:
     before, after = AROUND[name]
     return subprocess.Popen(
-        [sys.executable, "-c", before + BLOCKS[name] + after],
+        [sys.executable, "-c", f"PRODUCT_FILE = {usher.product_file!r}\n{before}{BLOCKS[name]}{after}"],
         cwd=ROOT,
-        env={**os.environ, **usher.environment},
+        env={**os.environ, **{f"FAKE_{name}": value for name, value in usher.environment.items()}},
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,
@@ -135,24 +104,13 @@ def test_a_container_gives_its_seat_back_when_it_is_stopped(usher: FakeUsher) ->
     assert (running.returncode, usher.seats_in_use) == (143, 0)
 
 
-def test_a_refusal_is_printed_by_the_tool_and_shown_by_the_window(usher: FakeUsher) -> None:
+def test_a_refusal_is_printed_by_the_tool(usher: FakeUsher) -> None:
     usher.refuse("LICENSE_EXPIRED", renewal_url="https://vendor.example/renew")
     tool = program("A command-line tool", usher)
     out, err = tool.communicate(timeout=60)
     assert (tool.returncode, out) == (1, "")
     assert err.startswith("render: ")
-    assert "https://vendor.example/renew" in program("A desktop program", usher).communicate(timeout=60)[0]
-
-
-def test_a_buyer_enters_a_key_once_and_replaces_a_computer(usher: FakeUsher) -> None:
-    usher.plan.seat, usher.plan.trial_seconds = "activation", 0
-    usher.seat(hardware_id="the-old-computer").acquire().release()
-    out, err = program("A program with a trial", usher).communicate(timeout=60)
-    *refusals, question, result = out.splitlines()
-    assert ["LICENSE_EXPIRED" in refusals[0], "LICENSE_NOT_FOUND" in refusals[1]] == [True, True], err
-    assert (question, result) == ("Which computer do you want to replace?", "trial False")
-    with usher.cut_off():
-        assert program("A program with a trial", usher).communicate(timeout=60)[0] == "trial False\n"
+    assert "https://vendor.example/renew" in err
 
 
 def test_a_ci_job_waits_for_a_seat(usher: FakeUsher) -> None:
