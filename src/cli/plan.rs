@@ -7,7 +7,7 @@ use super::Answered;
 use super::connection::Connection;
 use super::entitlement_flags::EntitlementEdits;
 use super::offer::Offer;
-use super::output::{Cell, Output};
+use super::output::{Cell, Output, remark};
 use super::parse;
 use super::plan_flags::PlanFlags;
 use super::resource::{Kind, Paging, cell, entitlements, minute, set, span};
@@ -258,7 +258,7 @@ impl Noun {
                 let mut body = json!({"product": product, "code": code, "name": name.as_ref().unwrap_or(&code)});
                 terms.write(&mut body)?;
                 units.write(&mut body, &Value::Null, &[])?;
-                KIND.create(&client, &body).await?
+                noting_ignored(&body, KIND.create(&client, &body).await?)
             }
             Verb::Update {
                 plan,
@@ -278,9 +278,19 @@ impl Noun {
                     body["if_version"] = current["version"].clone();
                 }
                 units.write(&mut body, &current, &remove_unit)?;
-                KIND.update(&client, &plan, &body).await?
+                noting_ignored(&body, KIND.update(&client, &plan, &body).await?)
             }
         };
         KIND.show(output, &item)
     }
+}
+
+/// Release 0.3.0 accepts this setting for floating seats and ignores it, and so does a cluster until its upgrade is finished.
+fn noting_ignored(body: &Value, plan: Value) -> Value {
+    if body["allow_chosen_fingerprints"] == false && plan["allow_chosen_fingerprints"] == true {
+        remark(
+            "warning: --allow-chosen-fingerprints=false has no effect until the upgrade is finished; set it again then.",
+        );
+    }
+    plan
 }

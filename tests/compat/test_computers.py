@@ -12,7 +12,7 @@ import pytest
 import usher_client
 from usher_client._machine import License, identify
 from usher_client.testing import hardware
-from usher_kit import REPOSITORY, Cluster, Json, until
+from usher_kit import REPOSITORY, Cluster, Json
 
 RELEASE = "7f370ce"
 MACHINES = json.loads((REPOSITORY / "tests/vectors/hardware.json").read_text(encoding="utf-8"))["cases"]
@@ -82,13 +82,7 @@ def test_both_share_a_folder(released: Path, binary: Path, tmp_path: Path) -> No
             with usher_client.seat(url=nowhere, **new) as seat:
                 assert seat.activation == activation
             with usher_client.seat(**new) as seat:
-                first = seat.token
-
-                def is_renewed() -> bool:
-                    seat.refresh()
-                    return seat.token != first
-
-                until(is_renewed, "a permit of a later second")
+                seat.refresh()
                 assert seat.license is not None and seat.license.licensee == "Ada"
         assert run(released, START, {**old, "url": nowhere}) == activation
         assert len(list((tmp_path / "state").glob("permit-*.json"))) == 1

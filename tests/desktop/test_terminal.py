@@ -113,6 +113,7 @@ def test_a_buyer_always_has_a_next_step(language, vendor, tmp_path):
     with Terminal(command, vendor.computer()) as old:
         assert "Trial: 14 days left." in old.shown
         assert "typing error" in old.type(key[:-2]) and NEXT["enter_key"] in old.shown
+        assert "Trial" in old.type("")
         assert "Licensed to Ada Lovelace: Home, 1 of 1 in use." in old.type(key)
         vendor.cluster.command("license", "update", key, "--plan", "studio:pro")
         assert "Ada Lovelace: Pro" in old.type("check")
@@ -129,9 +130,10 @@ def test_a_buyer_always_has_a_next_step(language, vendor, tmp_path):
     with FakeUsher() as server:
         server.refuse("LICENSE_NOT_FOUND")
         with Terminal(command, vendor.computer(URL=server.url)) as far:
-            far.type(key)
             for code, action in refusals(server):
-                assert NEXT[action] in far.type(""), code
+                assert NEXT[action] in far.type(key), code
             assert "license" in far.type("support") and key not in far.shown
             server.stop_node(0)
+            far.type("file")
+            assert "does not activate this computer" in far.type(tmp_path / "no-such-file")
             assert "Licensed to Ada Lovelace" in far.type(vendor.answer(key, far.type("file")))

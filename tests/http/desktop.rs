@@ -198,6 +198,6 @@ async fn the_product_file_has_what_an_application_needs() {
         (&file["product"], &file["variable_prefix"]),
         (&json!("coditect"), &json!("CODITECT"))
     );
-    let node = &server.get("/nodes").await.expect(200)["items"][0];
+    let node = &server.get("/cluster").await.expect(200)["nodes"][0];
     assert_eq!(file["urls"], json!([text(&node["api_url"]).trim_end_matches('/')]));
 }

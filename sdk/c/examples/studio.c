@@ -12,7 +12,7 @@ static const char *const next[][2] = {
     {"choose_computer", "Type the id of the computer to replace."},
     {"renew", "Buy or renew, then press Enter; or type a license key."},
     {"sign_in", "Type login."},
-    {"retry", "Press Enter to try again, or type file to activate without a network."},
+    {"retry", "Press Enter to try again. If this computer has no network, type file."},
     {"contact_support", "Type support for a report, or a license key."},
 };
 
@@ -43,7 +43,9 @@ static void about(const usher_seat *seat) {
     if (usher_seat_is_trial(seat)) {
         say("Trial: ", usher_json_get(json, "/days_left"), " days left.\n");
     } else {
-        say("Licensed to ", usher_json_get(json, "/license/licensee"), ": ");
+        if (!say("Licensed to ", usher_json_get(json, "/license/licensee"), ": ")) {
+            printf("Licensed to you: ");
+        }
         say("", usher_json_get(json, "/license/plan_name"), ", ");
         say("", usher_json_get(json, "/license/seats_in_use"), " of ");
         say("", usher_json_get(json, "/license/seats"), " in use.\n");
@@ -99,8 +101,10 @@ int main(void) {
             usher_options_set(options, "license_key", typed, NULL);
         }
         usher_seat *started = error || only_checks ? NULL : usher_acquire(options, &error);
-        if (started) {
+        if (started || IS(usher_error_action(error), "enter_key")) {
             usher_options_set(options, "license_key", "", NULL);
+        }
+        if (started) {
             usher_seat_close(seat);
             seat = started;
         }

@@ -18,7 +18,7 @@ final class Studio {
           Map.entry(ErrorAction.CHOOSE_COMPUTER, "Type the id of the computer to replace."),
           Map.entry(ErrorAction.RENEW, "Buy or renew, then press Enter; or type a license key."),
           Map.entry(ErrorAction.SIGN_IN, "Type login."),
-          Map.entry(ErrorAction.RETRY, "Press Enter to try again, or type file to activate without a network."),
+          Map.entry(ErrorAction.RETRY, "Press Enter to try again. If this computer has no network, type file."),
           Map.entry(ErrorAction.CONTACT_SUPPORT, "Type support for a report, or a license key."));
 
   private Studio() {}
@@ -70,6 +70,9 @@ final class Studio {
         System.out.println(error.userMessage());
         error.machines().forEach(one -> System.out.println(one.id() + "  " + one));
         System.out.println(NEXT.get(error.action()));
+        if (error.action() == ErrorAction.ENTER_KEY) {
+          options.licenseKey(null);
+        }
       }
     }
   }

@@ -9,7 +9,7 @@ const NEXT = {
   choose_computer: 'Type the id of the computer to replace.',
   renew: 'Buy or renew, then press Enter; or type a license key.',
   sign_in: 'Type login.',
-  retry: 'Press Enter to try again, or type file to activate without a network.',
+  retry: 'Press Enter to try again. If this computer has no network, type file.',
   contact_support: 'Type support for a report, or a license key.',
 };
 
@@ -35,7 +35,7 @@ for (let typed = ''; typed !== 'quit'; typed = (await terminal.question('> ')).t
       options.licenseKey = '';
       await old?.release();
     }
-    const { licensee, planName, seatsInUse, seats } = seat.license;
+    const { licensee = 'you', planName, seatsInUse, seats } = seat.license;
     if (seat.trial) console.log(`Trial: ${seat.daysLeft} days left.`);
     else console.log(`Licensed to ${licensee}: ${planName}, ${seatsInUse} of ${seats} in use.`);
     console.log([...seat.warnings, 'Type a license key, check, deactivate or quit.'].join('\n'));
@@ -43,6 +43,7 @@ for (let typed = ''; typed !== 'quit'; typed = (await terminal.question('> ')).t
     if (!(error instanceof UsherError)) throw error;
     const machines = error.machines.map(({ id, label }) => `${id}  ${label}`);
     console.log([error.userMessage, ...machines, NEXT[error.action]].join('\n'));
+    if (error.action === 'enter_key') options.licenseKey = '';
   }
 }
 terminal.close();

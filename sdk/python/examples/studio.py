@@ -12,7 +12,7 @@ NEXT = {
     "choose_computer": "Type the id of the computer to replace.",
     "renew": "Buy or renew, then press Enter; or type a license key.",
     "sign_in": "Type login.",
-    "retry": "Press Enter to try again, or type file to activate without a network.",
+    "retry": "Press Enter to try again. If this computer has no network, type file.",
     "contact_support": "Type support for a report, or a license key.",
 }
 
@@ -42,10 +42,12 @@ while typed != "quit":
                 old.release()
         about = seat.license
         if about and not seat.trial:
-            print(f"Licensed to {about.licensee}: {about.plan_name}, {about.seats_in_use} of {about.seats} in use.")
+            name = about.licensee or "you"
+            print(f"Licensed to {name}: {about.plan_name}, {about.seats_in_use} of {about.seats} in use.")
         else:
             print(f"Trial: {seat.days_left} days left.")
         print(*seat.warnings, "Type a license key, check, deactivate or quit.", sep="\n")
     except usher_client.UsherError as error:
         print(error.user_message, *(f"{one.id}  {one}" for one in error.machines), NEXT[error.action], sep="\n")
+        key = "" if error.action == "enter_key" else key
     typed = input("> ").strip()

@@ -300,7 +300,7 @@ def test_where_the_platform_gives_no_id_the_name_is_ephemeral(
     monkeypatch.setattr("usher_client._platform_ids.macos_host_uuid", lambda: None)
     monkeypatch.setattr("usher_client._platform_ids.windows_machine_guid", lambda: None)
     monkeypatch.setattr("usher_client._platform_ids.windows_firmware_tables", bytes)
-    monkeypatch.setattr("usher_client._platform_ids.windows_firmware_tables", bytes)
+    monkeypatch.setattr("usher_client._platform_ids.windows_disk_descriptors", list)
     monkeypatch.setattr("sys.platform", platform)
     assert take(tmp_path).grade is Grade.EPHEMERAL
     monkeypatch.setattr("usher_client._platform_ids.macos_host_uuid", lambda: "uuid-1234")

@@ -58,6 +58,7 @@ def test_other_systems_give_the_ids_of_the_vectors(case: Dict[str, Any]) -> None
     )
     adapters = _platform_ids.adapters(rows)
     hardware = Hardware(platform_id=case["platform_id"], firmware_id=case["firmware_id"], windows_adapters=adapters)
+    hardware = hardware.with_disks(map(bytes.fromhex, case.get("disks", [])))
     assert list(ids_of(hardware, {"windows": "win32", "macos": "darwin"}[case["system"]])) == case["ids"]
 
 
@@ -66,6 +67,13 @@ def test_windows_lists_its_interfaces() -> None:
     rows = _platform_ids.windows_interface_rows()
     size, loopback = ctypes.sizeof(InterfaceRow), 24
     assert loopback in [InterfaceRow.from_buffer_copy(rows, at).type for at in range(0, len(rows), size)]
+
+
+@pytest.mark.only_on_windows("it calls Windows")
+def test_windows_describes_its_disks() -> None:
+    sizes = [(len(one), int.from_bytes(one[4:8], "little")) for one in _platform_ids.windows_disk_descriptors()]
+    assert sizes
+    assert all(32 <= length <= stated for length, stated in sizes)
 
 
 def test_parts_are_hashed_and_compared_as_in_the_vectors() -> None:

@@ -23,10 +23,13 @@ fn main() {
                 ErrorAction::ChooseComputer => "Type the id of the computer to replace.",
                 ErrorAction::Renew => "Buy or renew, then press Enter; or type a license key.",
                 ErrorAction::SignIn => "Type login.",
-                ErrorAction::Retry => "Press Enter to try again, or type file to activate without a network.",
+                ErrorAction::Retry => "Press Enter to try again. If this computer has no network, type file.",
                 ErrorAction::ContactSupport => "Type support for a report, or a license key.",
             };
             println!("{next}");
+            if error.action() == ErrorAction::EnterKey {
+                key.clear();
+            }
         }
         typed = ask("> ");
     }
@@ -63,7 +66,10 @@ fn act(typed: &str, key: &mut String, held: &mut Option<Seat>) -> Result<(), Err
 fn about(seat: &Seat) {
     match seat.license() {
         Some(about) if !seat.is_trial() => {
-            let (name, plan) = (about.licensee.unwrap_or_default(), about.plan_name.unwrap_or_default());
+            let (name, plan) = (
+                about.licensee.unwrap_or("you".into()),
+                about.plan_name.unwrap_or_default(),
+            );
             let (in_use, seats) = (about.seats_in_use.unwrap_or(1), about.seats.unwrap_or(1));
             println!("Licensed to {name}: {plan}, {in_use} of {seats} in use.");
         }

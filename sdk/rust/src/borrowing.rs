@@ -25,6 +25,8 @@ use crate::system;
 
 /// A machine without a network has no time server. A clock that is further behind would extend the loan too much.
 const BEHIND_SECONDS_MAX: f64 = 3600.0;
+const WRONG_FILE: &str =
+    "This file does not activate this computer. Make a new request, and open the file that answers it.";
 
 /// A borrowed seat on this machine, or an activation that came as a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -155,12 +157,20 @@ impl Borrowing {
 
     /// Verifies and stores the token file that answers this machine's request. Importing it again changes nothing.
     pub fn import_file(&self, path: impl AsRef<Path>) -> Result<Loan, Error> {
+        self.import(path.as_ref()).map_err(|error| {
+            let error = self.prefix.in_error(error);
+            match error.action() {
+                ErrorAction::ContactSupport => error.for_user(WRONG_FILE, ErrorAction::Retry),
+                _ => error,
+            }
+        })
+    }
+
+    fn import(&self, path: &Path) -> Result<Loan, Error> {
         let (now, own) = (self.clock.now(), self.files());
-        let (codes, answer) = (own.codes()?, read_answer(path.as_ref())?);
+        let (codes, answer) = (own.codes()?, read_answer(path)?);
         if !answer["permit"].is_null() {
-            return self
-                .import_permit(&answer, &now)
-                .map_err(|error| self.prefix.in_error(error));
+            return self.import_permit(&answer, &now);
         }
         let allowance = self.verify_loan(answer, &now)?;
         let loan = Loan::of(&allowance);

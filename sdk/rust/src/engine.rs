@@ -31,6 +31,8 @@ pub(crate) struct Engine {
     pub(crate) refreshing: Option<u64>,
     /// Whether a floating seat is acquired in the place of a permit, whose standing the application keeps meanwhile.
     pub(crate) is_moving: bool,
+    /// Why the paid permit did not start before the trial.
+    pub(crate) why_not_paid: Option<Error>,
     pub(crate) shared: Arc<Shared>,
 }
 
@@ -72,6 +74,14 @@ impl Engine {
     /// Returns how the seat has ended, or why the acquire has failed.
     fn work(mut self, kept: Kept) -> Result<Ending, Error> {
         let mut next = Next::Session(kept.into());
+        if let Some(paid) = self.start.fallback.take() {
+            // Its updates may have been renewed.
+            let mut keeper = Keeper::resumed(&paid, &self.start, &self.exchange);
+            match keeper.start(&self.start, &mut self.exchange, &self.shared) {
+                Ok(()) => (next, self.start.permit) = (Next::Permit(keeper.into()), None),
+                Err(NotStarted { error, .. }) => self.why_not_paid = Some(error),
+            }
+        }
         if let Some(stored) = self.start.permit.take() {
             let mut keeper = Keeper::resumed(&stored, &self.start, &self.exchange);
             match keeper.start(&self.start, &mut self.exchange, &self.shared) {
@@ -162,6 +172,11 @@ impl Engine {
         let is_shared = self.start.is_for_all_accounts && !answer.permit.claims.is_trial;
         if let Some(files) = self.start.files.as_ref().filter(|_| is_shared) {
             files.share(&answer, &self.start.license)?;
+            if !answer.permit.claims.is_for_all_accounts {
+                warning!(
+                    "Any account can deactivate this computer. Activate it again after the server's upgrade to 0.4"
+                );
+            }
         }
         Ok(Next::Permit(
             Keeper::new(held, file, &self.start)
@@ -175,12 +190,11 @@ impl Engine {
         if self.is_moving {
             return Err(error);
         }
-        if let Some(paid) = self.start.fallback.take() {
-            let mut keeper = Keeper::resumed(&paid, &self.start, &self.exchange);
-            let started = keeper.start(&self.start, &mut self.exchange, &self.shared);
-            return self.finish(started.map(|()| Next::Permit(keeper.into())).map_err(|not| not.error));
+        if let Some(error) = self.why_not_paid.take() {
+            return self.finish(Err(error));
         }
-        if error.is_refusal() {
+        let is_revoked = error.code() == "LICENSE_REVOKED" && self.start.source == KeySource::Kept;
+        if error.is_refusal() && !is_revoked {
             return self.finish(Err(error));
         }
         let is_mistyped = self.start.has_mistyped_key;
@@ -189,14 +203,20 @@ impl Engine {
                 Error::configuration(format!("The license key has a mistyped character. {}", error.message()))
                     .mistyped_key()
             });
-            return self.finish(Err(self.start.uncovered.clone().or(mistyped).unwrap_or(error)));
+            return self.finish(Err(self
+                .start
+                .uncovered
+                .clone()
+                .filter(|_| !is_revoked)
+                .or(mistyped)
+                .unwrap_or(error)));
         };
-        let why = if is_mistyped {
-            "has a typing error"
-        } else {
-            "could not be checked, because no server answered"
+        let why = match (is_revoked, is_mistyped) {
+            (true, _) => "of the last key was revoked",
+            (_, true) => "key has a typing error",
+            _ => "key could not be checked, because no server answered",
         };
-        warning!("The license key {why}. The earlier activation of this computer is used");
+        warning!("The license {why}. The earlier activation of this computer is used");
         // No server has confirmed the entered key.
         self.start.kept_key = None;
         Ok(Next::Permit(

@@ -43,6 +43,14 @@ impl Identity {
             found = Self::of(settings, license, source)?;
         }
         let now = settings.clock().now();
+        let is_outdated = found.source == KeySource::Kept && found.of_key().is_some_and(|own| !found.covers(own));
+        if is_outdated && found.covering().is_none() {
+            let (license, source) = settings.license_without_kept_key()?;
+            let tried = Self::of(settings, license, source)?;
+            if source == KeySource::Trial && !tried.of_key().is_some_and(|trial| trial.held.has_run_out(&now)) {
+                return Ok(Some(tried));
+            }
+        }
         let needs_no_key = match (found.source, found.of_key()) {
             (KeySource::Given, _) | (KeySource::Kept, None) => false,
             // Another version of the application may have kept its key.

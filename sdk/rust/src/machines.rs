@@ -3,13 +3,16 @@
 use std::time::Duration;
 
 use crate::activation::Activation;
-use crate::error::Error;
-use crate::files::StoredPermit;
+use crate::error::{Error, ErrorAction};
+use crate::files::{KeptKey, StoredPermit};
 use crate::identity::Identity;
 use crate::net::Transport;
 use crate::options::Options;
 use crate::permit::calls;
 use crate::settings::{KeySource, Settings};
+
+const FILES_STAY: &str =
+    "The seat is free, but its files on this computer cannot be deleted. Check that your folders can be written.";
 
 impl Options {
     /// The machines on which the license is activated. Fails with `FORBIDDEN` if the plan does not list them.
@@ -39,6 +42,9 @@ impl Options {
             let Some(identity) = Identity::find(settings)? else {
                 return Ok(false);
             };
+            if identity.source == KeySource::Trial && identity.bought().next().is_some() {
+                return Ok(false);
+            }
             // The permit that a start uses comes first. Only a key that is not kept stands for one license.
             let mut paid: Vec<&StoredPermit> = identity.bought().collect();
             paid.sort_by_key(|stored| identity.permit().is_none_or(|used| !std::ptr::eq(*stored, used)));
@@ -51,13 +57,21 @@ impl Options {
             }
             let (entered, source) = settings.license()?;
             let key = matches!(source, KeySource::Given | KeySource::Kept).then_some(entered.key.as_str());
-            for stored in paid {
+            let forget = || kept.as_ref().map_or(Ok(()), KeptKey::forget);
+            for (at, stored) in paid.into_iter().enumerate() {
+                // One for all accounts is not this user's, unless a start uses it.
+                if at > 0 && stored.held.permit.claims.is_for_all_accounts {
+                    continue;
+                }
                 let (mut transport, timeout) = connect(settings)?;
                 let asker = (&*stored.held.permit, key, &identity.verifier);
                 transport.round(|transport, index, _| calls::deactivate(transport, index, timeout, asker))?;
-                stored.give_up()?;
+                stored
+                    .give_up()
+                    .map_err(|error| error.for_user(FILES_STAY, ErrorAction::Retry))?;
+                forget()?;
             }
-            kept.map_or(Ok(()), |kept| kept.forget()).map(|()| true)
+            forget().map(|()| true)
         })
     }
 

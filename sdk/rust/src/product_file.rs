@@ -74,8 +74,9 @@ impl ProductFile {
         if own.find(variables::URL).is_none() {
             own.or_set(variables::URL[0], &self.urls);
         }
-        let has_permit = |directory: &&str| files::has_permit_of(&pasted::path(directory), &self.product);
-        if let Some(directory) = shared.get(variables::STATE[0]).filter(has_permit) {
+        let best = |directory: &Path| files::has_paid_permit(directory, &self.product);
+        let is_better = |directory: &&str| best(&pasted::path(directory)) > own.state_dir().and_then(|own| best(&own));
+        if let Some(directory) = shared.get(variables::STATE[0]).filter(is_better) {
             own.or_set(variables::STATE[0], directory);
         }
         own

@@ -1,6 +1,6 @@
 //! Checks the options and the environment before anything is sent.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
@@ -348,20 +348,7 @@ impl Settings {
 
     /// The platform's directory for such files, if this user has one.
     pub(crate) fn default_state_dir(&self) -> Option<PathBuf> {
-        if let Some(given) = self.env.find(variables::STATE) {
-            return Some(pasted::path(&given.text));
-        }
-        let below = |name| Some(Path::new(self.env.get(name)?).join("usher"));
-        if cfg!(windows) {
-            return below("LOCALAPPDATA");
-        }
-        let in_home = if cfg!(target_os = "macos") {
-            "Library/Application Support/usher"
-        } else {
-            ".local/state/usher"
-        };
-        let home = || self.env.get("HOME").map(PathBuf::from).or_else(std::env::home_dir);
-        below("XDG_STATE_HOME").or_else(|| Some(home()?.join(in_home)))
+        self.env.state_dir()
     }
 
     /// What an acquire says about this process, for the operator's list of sessions.

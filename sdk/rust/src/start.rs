@@ -32,7 +32,7 @@ pub(crate) struct Start {
     pub(crate) permit: Option<StoredPermit>,
     /// The permit of another key, for when no server answers.
     pub(crate) spare: Option<StoredPermit>,
-    /// A paid permit that does not cover this build. It is checked if the trial does not start.
+    /// A paid permit that does not cover this build. It is checked before the trial starts.
     pub(crate) fallback: Option<StoredPermit>,
     pub(crate) has_mistyped_key: bool,
     /// Whether the permit that is acquired is stored for all accounts.
@@ -49,17 +49,7 @@ pub(crate) struct Start {
 }
 
 pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
-    // A missing key is named first, then a missing address, then a missing root.
-    let found = Identity::look(settings)
-        .transpose()
-        .ok_or_else(|| settings.missing_key())?;
-    let note = found.as_ref().ok().and_then(Identity::why_not_activated);
-    if found.as_ref().is_ok_and(|identity| !identity.has_key_or_permit()) {
-        return Err(settings.missing_key().with_note(note.as_deref()));
-    }
-    if let Some(note) = &note {
-        warning!("{note}");
-    }
+    let (found, note) = identify(settings)?;
     let (mut transport, identity, clock) = (settings.transport()?, found?, settings.clock());
     let (mut pace, released) = (settings.pace(transport.servers.len())?, settings.released()?);
     let user_token = UserToken::find(settings, &transport.servers)?;
@@ -70,7 +60,8 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
             .permit()
             .is_some_and(|stored| stored.held.permit.claims.is_for_all_accounts)
     {
-        headers.push(("usher-all-accounts", "true".to_owned()));
+        let asked = if is_for_all_accounts { "true" } else { "keep" };
+        headers.push(("usher-all-accounts", asked.to_owned()));
     }
     usage::check(&settings.options.named)?;
     for server in transport.servers.iter().filter(|server| server.is_readable()) {
@@ -145,20 +136,41 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
         granted: None,
         refreshing: None,
         is_moving: false,
+        why_not_paid: None,
         shared: Arc::new(Shared::new(clock, store, instance)),
     };
     Ok((engine, kept))
 }
 
+/// The identity, and why an earlier activation is not used. A missing key is named first, then a missing address, and
+/// only then the inner error, such as a missing root.
+fn identify(settings: &Settings) -> Result<(Result<Identity, Error>, Option<String>), Error> {
+    let found = Identity::look(settings)
+        .transpose()
+        .ok_or_else(|| settings.missing_key())?;
+    let Ok(identity) = &found else { return Ok((found, None)) };
+    let note = identity.why_not_activated();
+    if !identity.has_key_or_permit() {
+        return Err(settings.missing_key().with_note(note.as_deref()));
+    }
+    // Any other start either fails with this note, or activates the computer again.
+    if let Some(note) = note.as_ref().filter(|_| identity.source == KeySource::Trial) {
+        warning!("{note}");
+    }
+    Ok((found, note))
+}
+
 /// Whether this start must acquire a permit for all accounts. Fails if it could not store one.
 fn shares_permit(settings: &Settings, identity: &Identity) -> Result<bool, Error> {
-    let is_asked = settings.options.is_for_all_accounts && identity.source == KeySource::Given;
-    match identity.files.as_ref().filter(|_| is_asked) {
+    match identity.files.as_ref().filter(|_| settings.options.is_for_all_accounts) {
         Some(files)
             if !identity
                 .permit()
                 .is_some_and(|stored| files.is_shared(&stored.held.permit)) =>
         {
+            if !matches!(identity.source, KeySource::Given | KeySource::Kept) {
+                return Err(settings.missing_key());
+            }
             files.require_administrator().map(|()| true)
         }
         _ => Ok(false),
@@ -184,6 +196,7 @@ fn read_sessions(settings: &Settings, identity: &Identity) -> (Store, Option<Sea
             is_useful,
         )
     };
+    store.computer = identity.machine.mark.clone().filter(|_| verifier.parts.is_chosen);
     let is_owner = store.own();
     if is_owner && named.is_empty() {
         store.adopt(&former);

@@ -1,6 +1,7 @@
 //! Where a setting comes from: an option, a variable of the environment, or the file that a variable names.
 
 use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 
 use zeroize::Zeroizing;
 
@@ -56,6 +57,24 @@ impl FromIterator<(String, String)> for Variables {
 }
 
 impl Variables {
+    /// The directory of the state files that they name, or else that of the platform.
+    pub(crate) fn state_dir(&self) -> Option<PathBuf> {
+        if let Some(given) = self.find(STATE) {
+            return Some(pasted::path(&given.text));
+        }
+        let below = |name| Some(Path::new(self.get(name)?).join("usher"));
+        if cfg!(windows) {
+            return below("LOCALAPPDATA");
+        }
+        let in_home = if cfg!(target_os = "macos") {
+            "Library/Application Support/usher"
+        } else {
+            ".local/state/usher"
+        };
+        let home = || self.get("HOME").map(PathBuf::from).or_else(std::env::home_dir);
+        below("XDG_STATE_HOME").or_else(|| Some(home()?.join(in_home)))
+    }
+
     pub(crate) fn of_process() -> Self {
         std::env::vars_os()
             .map(|(name, text)| (name.to_string_lossy().into_owned(), text.to_string_lossy().into_owned()))

@@ -39,6 +39,23 @@ def test_one_activation_serves_all_accounts(sdk: Sdk, machine: Machine, vendor: 
     assert (ann.error("refresh")["code"], file.exists()) == ("ACTIVATION_ENDED", False)
 
 
+def test_a_student_deactivates_only_her_own_license(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    own, lab = vendor.sell_activations(machine), vendor.sell_activations(machine)
+    machine.options |= {"product": "conformance", "keep_key": "true"}
+    machine.run(sdk).acquire().set(license_key="", all_accounts="true").acquire()
+    ann = account(machine, sdk, "ann").set(license_key=own["license_key"], acquire_timeout=30).acquire()
+    assert ann.set(license_key="").acquire().do("deactivate")["deactivated"]
+    assert (ann.acquire().seat["license"]["id"], vendor.activations(own)) == (lab["id"], [])
+
+
+def test_all_accounts_is_never_ignored(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    trial = vendor.sell_activations(machine, plan={"trial_seconds": DAY})["license_key"]
+    floating = vendor.sell(machine)["license_key"]
+    program = machine.run(sdk, all_accounts="true", product="conformance", trial_key=trial)
+    assert [program.set(license_key=key).refusal() for key in (floating, trial)] == ["FORBIDDEN"] * 2
+    assert program.set(license_key="").error("acquire")["action"] == "enter_key"
+
+
 def test_each_account_keeps_its_own_time(first: Sdk, second: Sdk, machine: Machine, activating: FakeUsher) -> None:
     machine.options["product"] = "coditect"
     machine.run(first, all_accounts="true").acquire()

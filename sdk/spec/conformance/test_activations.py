@@ -64,9 +64,8 @@ def test_a_machine_stays_the_same_while_two_parts_are_as_at_first(sdk: Sdk, mach
     program.do("hardware", "system", "board", "adapter-2")
     machine.check(program.acquire())
     program.do("hardware", "system", "board-2", "adapter-2")
-    refusal = program.error("acquire")
-    assert refusal["code"] == "SEAT_LIMIT_REACHED"
-    assert "too much of its hardware has changed" in refusal["message"]
+    assert program.acquire().events(2) == ["active", "lost"]
+    assert program.seat["reason"]["code"] == "ACTIVATION_ENDED"
 
 
 @pytest.mark.bindings

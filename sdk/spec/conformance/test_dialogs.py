@@ -44,6 +44,15 @@ def test_a_failed_refresh_says_why(sdk: Sdk, machine: Machine, serve: Serve, kin
     assert [program.error("refresh")["action"] for _ in "12"] == ["enter_key"] * 2
 
 
+def test_a_check_in_the_same_second_counts(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    vendor.sell_activations(machine)
+    program, permits = machine.run(sdk).acquire(), set()
+    for _ in range(4):
+        program.do("refresh")
+        permits.add(machine.permit["permit"])
+    assert len(permits) == 4
+
+
 def test_a_start_checks_unless_one_has_just_tried(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
     def checks(**options: object) -> bool:
         activating.requests.clear()
@@ -94,7 +103,9 @@ def test_too_many_replaced_parts_are_named(sdk: Sdk, machine: Machine, vendor: V
     error = program.error("acquire")
     assert (error["action"], error["machines"][0]["probably_this"]) == ("choose_computer", True)
     assert error["user_message"].endswith("Choose the one that this computer replaces.")
-    program.set(replace=error["machines"][0]["id"]).acquire()
+    assert program.set(replace=error["machines"][0]["id"]).acquire().seat["warnings"] == []
+    assert program.do("deactivate")["deactivated"]
+    assert "hardware" not in machine.run_offline(sdk, url=f"http://{closed}").error("acquire")["user_message"]
 
 
 def test_the_doctor_explains_a_computer_that_was_replaced(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
@@ -133,20 +144,45 @@ def test_two_versions_each_use_the_permit_that_covers_them(sdk: Sdk, machine: Ma
     assert (vendor.activations(old), vendor.activations(new), program.refusal()) == ([], [], "KEY_REQUIRED")
 
 
-@pytest.mark.bindings
-def test_the_owner_of_an_old_version_can_try_the_new_one(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+@pytest.mark.parametrize("keeps", ["true", "false"])
+def test_the_owner_of_an_old_version_can_try_the_new_one(
+    sdk: Sdk, machine: Machine, activating: FakeUsher, keeps: str
+) -> None:
     activating.plan.updates_until = 1_800_057_600  # 2027-01-16 00:00 UTC
+    machine.options |= {"product": "coditect", "keep_key": keeps}
     assert start(machine, sdk) == "active"
     machine.options |= {"license_key": "", "trial_key": activating.trial_key, "released": "2027-02-01"}
-    machine.options["product"] = "coditect"
     with activating.cut_off():
         error = machine.run_offline(sdk).error("acquire")
     assert (error["code"], error["action"], error["date"]) == ("UPDATES_ENDED", "renew", "2027-01-16")
     program = machine.run(sdk).acquire()
-    assert program.seat["trial"]
-    machine.reboot(15 * DAY)
+    assert (program.seat["trial"], program.do("deactivate")["deactivated"]) == (True, False)
+    machine.reboot(DAY)
+    with activating.cut_off():
+        assert machine.run_offline(sdk).acquire().seat["trial"]
+    machine.reboot(DAY)
     activating.plan.updates_until = None
     assert not machine.run(sdk).acquire().seat["trial"]
+
+
+def test_a_refunded_upgrade_leaves_the_first_license(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    home, pro = vendor.sell_activations(machine), vendor.sell_activations(machine)
+    machine.options |= {"product": "conformance", "keep_key": "true"}
+    assert start(machine, sdk, license_key=home["license_key"]) == "active"
+    program = machine.run(sdk).acquire()
+    vendor.cluster.must("POST", f"/licenses/{pro['id']}/revoke", {"reason": "refund"})
+    assert program.error("refresh")["code"] == "LICENSE_REVOKED"
+    seat = program.set(license_key="").acquire().seat
+    assert (seat["license"]["id"], "was revoked" in seat["warnings"][0]) == (home["id"], True)
+    assert program.set(license_key=pro["license_key"]).refusal() == "LICENSE_REVOKED"
+
+
+def test_the_disk_of_a_container_stands_for_no_computer(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    vendor.sell_activations(machine)
+    machine.hardware = ("-", "a-disk-of-many", "-")
+    assert start(machine, sdk) == "active"
+    machine.hardware = ("system", "a-disk-of-many", "adapter")
+    assert start(machine, sdk) == "SEAT_LIMIT_REACHED"
 
 
 def test_deactivate_ends_no_trial_and_forgets_a_floating_key(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:

@@ -66,7 +66,6 @@ def test_a_start_from_a_permit_needs_no_network(sdk: Sdk, machine: Machine, acti
 
 @pytest.mark.bindings
 def test_a_clock_that_is_set_back_gains_no_days(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
-    activating.answer_like_0_3()
     machine.run(sdk).acquire()
     with activating.cut_off():
         machine.reboot(29 * DAY)
@@ -242,6 +241,7 @@ def test_only_a_recorded_end_stops_a_permit(sdk: Sdk, machine: Machine, activati
 
 
 def test_a_replayed_permit_gains_no_days(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    activating.answer_like_0_3()
     activating.replay_answers()
     program = machine.run(sdk).acquire()
     program.release()

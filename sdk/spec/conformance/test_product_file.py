@@ -11,10 +11,23 @@ from usher_kit import Json
 
 from .conftest import Serve
 from .machine import HARDWARE, Machine, bodies
-from .program import Sdk
+from .program import Program, Sdk
 from .vendor import Vendor
 
 as_administrator = pytest.mark.skipif(os.geteuid() != 0, reason="only root can write the files for all accounts")
+
+# Runs a command under a root folder that has the folders of the real one, but another /etc and none of its files.
+OWN_ROOT = """set -e
+mkdir -p {root} && mount -t tmpfs none {root}
+for path in /*; do
+    if [ -L $path ]; then cp -P $path {root}
+    elif [ -d $path ] && [ $path != /etc ] && [ $path != /run ]; then mkdir {root}$path && mount --rbind $path {root}$path
+    fi
+done
+mkdir {root}/etc && cp -a /etc/alternatives /etc/ld.so.cache {root}/etc
+echo 3d1219c7c4c5404aaa1f6d2a48adfda{number} > {root}/etc/machine-id
+exec chroot {root} "$@"
+"""
 
 
 def embed(machine: Machine, server: FakeUsher, **changes: object) -> None:
@@ -74,6 +87,16 @@ def test_a_permit_is_still_found_in_the_shared_directory(sdk: Sdk, machine: Mach
         assert machine.run(sdk, {"HOME": str(machine.folder)}).acquire().seat["activation"] == activation
 
 
+def test_a_trial_in_the_shared_directory_hides_no_purchase(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    del machine.options["state_dir"]
+    machine.run(sdk, license_key=activating.trial_key).acquire()
+    embed(machine, activating)
+    del machine.options["state_dir"]
+    home = {"XDG_STATE_HOME": str(machine.folder / "home"), "LOCALAPPDATA": str(machine.folder / "home")}
+    machine.run(sdk, {**home, "USHER_STATE_DIR": ""}, license_key=activating.license_key).acquire()
+    assert not machine.run(sdk, home).acquire().seat["trial"]
+
+
 @as_administrator
 def test_an_administrator_sets_variables_in_one_file(
     sdk: Sdk, machine: Machine, server: FakeUsher, closed: str
@@ -97,6 +120,26 @@ def test_the_key_of_another_product_takes_no_seat(sdk: Sdk, machine: Machine, ve
     error = program.error("acquire")
     assert (error["code"], error["action"], vendor.activations(sold)) == ("WRONG_PRODUCT", "enter_key", [])
     assert program.set(product_file=json.dumps(file)).acquire().seat["license"]["licensee"] == "Conformance"
+
+
+@as_administrator
+def test_a_variable_does_not_move_a_stored_token(first: Sdk, second: Sdk, machine: Machine, server: FakeUsher) -> None:
+    def on_computer(sdk: Sdk, number: int) -> Program:
+        """It has a machine-id, and nothing that shows a container."""
+        root = machine.folder / f"root-{number}"
+        script = machine.folder / f"computer-{number}.sh"
+        script.write_text(OWN_ROOT.format(root=root, number=number))
+        return machine.run(
+            Sdk(sdk.name, f"unshare --mount sh {script} {sdk.command}"), variables, acquire_timeout=0.001
+        )
+
+    variables = {"USHER_FINGERPRINT": "ouroffice"}
+    del machine.options["hardware_id"]
+    on_computer(first, 1).set(acquire_timeout=30).acquire()
+    machine.crash()
+    with server.cut_off():
+        assert on_computer(second, 2).refusal() == "CONNECTION_FAILED"
+        assert on_computer(second, 1).acquire().state() == "degraded"
 
 
 def test_a_plan_can_refuse_what_variables_name(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:

@@ -252,7 +252,7 @@ async fn acquire(
     }
 }
 
-/// Rejects the key of another product, and a machine or instance that a variable names if the plan refuses that.
+/// Rejects the key of another product, and what the plan does not offer: all accounts, or a name from a variable.
 fn check_client(ledger: &Ledger, license: LicenseId, headers: &ClientHeaders) -> Result<(), ApiError> {
     let Some(plan) = ledger.license(license).and_then(|license| ledger.plan(license.plan)) else {
         return Ok(());
@@ -261,6 +261,14 @@ fn check_client(ledger: &Ledger, license: LicenseId, headers: &ClientHeaders) ->
         && wanted != &*product.code
     {
         return Err(wrong_product(&product.name));
+    }
+    if headers.needs_all_accounts
+        && ledger
+            .activation_terms(plan.id)
+            .is_none_or(|terms| terms.trial.is_some())
+    {
+        let detail = "This license is a trial or has floating seats, so it cannot be activated for all accounts.";
+        return Err(ApiError::new(Code::Forbidden, detail));
     }
     // Of older clients, only those that send measured parts show that no variable names them.
     let is_chosen = || {

@@ -80,6 +80,8 @@ pub(crate) struct ClientHeaders {
     pub(crate) nonce: Option<String>,
     /// Whether the permit is for all accounts of the machine.
     pub(crate) is_for_all_accounts: bool,
+    /// Whether nothing else will do. A client whose last permit was for all accounts also takes a session.
+    pub(crate) needs_all_accounts: bool,
     /// Whether a variable names the machine or the instance; `None` if the client does not say.
     pub(crate) is_from_variables: Option<bool>,
     /// When the application's build was released.
@@ -104,6 +106,7 @@ impl ClientHeaders {
             HARDWARE,
             PRODUCT,
             FROM_VARIABLES,
+            ALL_ACCOUNTS,
             RELEASED,
             REPLACE,
             WAIT,
@@ -122,6 +125,12 @@ impl ClientHeaders {
     pub(crate) fn read(headers: &HeaderMap) -> Result<Self, ApiError> {
         let mark = |text: &str| text.as_bytes().try_into().ok().filter(|_| is_hex(text));
         let no_mark = "expected 64 lower-case hexadecimal digits; leave the header out if the machine has no mark";
+        let all_accounts = header(
+            headers,
+            &ALL_ACCOUNTS,
+            ("Usher-All-Accounts", "expected true or keep"),
+            |text| matches!(text, "true" | "keep").then_some(text == "true"),
+        )?;
         Ok(Self {
             mark: header(headers, &MACHINE, ("Usher-Machine", no_mark), mark)?,
             protocol: Protocol::read(headers)?,
@@ -145,7 +154,8 @@ impl ClientHeaders {
                 ("Usher-Nonce", "expected 32 lower-case hexadecimal digits"),
                 |text| (text.len() == 32 && is_hex(text)).then(|| text.to_owned()),
             )?,
-            is_for_all_accounts: flag(headers, &ALL_ACCOUNTS, "Usher-All-Accounts")? == Some(true),
+            is_for_all_accounts: all_accounts.is_some(),
+            needs_all_accounts: all_accounts == Some(true),
             is_from_variables: flag(headers, &FROM_VARIABLES, "Usher-From-Variables")?,
             released: header(
                 headers,

@@ -307,7 +307,10 @@ impl Rules {
             Verb::Patience { time, .. } => rules["patience_seconds"] = time.into(),
             Verb::Set { file, .. } => {
                 let text = pasted::read_file(&file).context("--file")?;
-                rules = serde_json::from_str(&pasted::document(&text)).context("--file: it is not valid JSON")?;
+                rules = serde_json::from_str(&pasted::document(&text)).context(
+                    "--file: it is not valid JSON. For an options file of FlexNet or RLM, see \"Translate an options \
+                     file\" in the manual's page Rules",
+                )?;
             }
         }
         let members = rules

@@ -193,7 +193,9 @@ class Studio : public QMainWindow {
             break;
         case usher::Action::Retry:
             offer("Try again", [this] { start(); });
-            offer("Activate by file…", [this] { activate_by_file(); });
+            if (error.code() == "CONNECTION_FAILED" || error.code() == "PERMIT_EXPIRED") {
+                offer("Activate by file…", [this] { activate_by_file(); });
+            }
             break;
         case usher::Action::ContactSupport:
             offer("Copy a report for support", [this] { report(); });

@@ -38,20 +38,21 @@ for (var typed = ""; typed != "quit"; typed = Ask("> ") ?? "quit")
             old?.Dispose();
         }
         Console.WriteLine(seat is { IsTrial: false, License: { } about }
-            ? $"Licensed to {about.Licensee}: {about.PlanName}, {about.SeatsInUse} of {about.Seats} in use."
+            ? $"Licensed to {about.Licensee ?? "you"}: {about.PlanName}, {about.SeatsInUse} of {about.Seats} in use."
             : $"Trial: {seat.DaysLeft} days left.");
         Console.WriteLine(string.Join('\n', seat.Warnings.Append("Type a license key, check, deactivate or quit.")));
     }
     catch (UsherException error)
     {
         Console.WriteLine(string.Join('\n', error.Machines.Select(one => $"{one.Id}  {one}").Prepend(error.UserMessage)));
+        options.LicenseKey = error.Action == ErrorAction.EnterKey ? null : options.LicenseKey;
         Console.WriteLine(error.Action switch
         {
             ErrorAction.EnterKey => "Type a license key.",
             ErrorAction.ChooseComputer => "Type the id of the computer to replace.",
             ErrorAction.Renew => "Buy or renew, then press Enter; or type a license key.",
             ErrorAction.SignIn => "Type login.",
-            ErrorAction.Retry => "Press Enter to try again, or type file to activate without a network.",
+            ErrorAction.Retry => "Press Enter to try again. If this computer has no network, type file.",
             _ => "Type support for a report, or a license key.",
         });
     }

@@ -18,7 +18,7 @@ from ._api import PathArgument, check_names
 from ._clock import Clock, SystemClock
 from ._dates import utc
 from ._ed25519 import encode
-from ._errors import ClockTampered, ConfigurationError, UsherError
+from ._errors import ClockTampered, ConfigurationError, SignatureInvalid, UsherError
 from ._fingerprint import Grade
 from ._http import Transport
 from ._keys import KeptKey
@@ -41,6 +41,8 @@ RETURNED_MAX = 32
 # A machine without a network has no time server. A clock that is further behind would extend the loan too much.
 BEHIND_SECONDS_MAX = 3600
 _BASE32 = "0123456789abcdefghjkmnpqrstvwxyz"
+
+_WRONG_FILE = "This file does not activate this computer. Make a new request, and open the file that answers it."
 
 
 @dataclass(frozen=True)
@@ -66,18 +68,21 @@ class Borrowing:
         state_dir: Optional[PathArgument] = None,
         clock: Optional[Clock] = None,
         product_file: Optional[str] = None,
+        trial_key: Optional[str] = None,
         keep_key: bool = False,
         all_accounts: bool = False,
         **others: object,
     ) -> None:
         """Take the same arguments and variables as `seat()`; they must have the same values."""
         check_names(others)
-        scope = self._scope = read_scope(product_file, os.environ, product, root)
+        scope = self._scope = read_scope(product_file, os.environ, product, root, trial_key)
         env = scope.env
         with scope.renaming():
             directory = read_state_dir(state_dir, env)
             if keep_key and find_key(license_key, env) is None:
                 license_key = KeptKey(directory, scope.product, read_roots(scope.root, env)).read()
+            if find_key(license_key, env) is None:
+                license_key = scope.trial_key
             license_ = read_license(license_key, scope.product, None, env)
             if directory is None:
                 raise ConfigurationError("This user has no directory to store a loan in. Set USHER_STATE_DIR.")
@@ -116,11 +121,19 @@ class Borrowing:
 
     def import_file(self, path: PathArgument) -> Loan:
         """Verify and store the token file that answers this machine's request. Importing it again changes nothing."""
+        with self._scope.renaming():
+            try:
+                return self._import(path)
+            except (ConfigurationError, SignatureInvalid) as error:
+                if not error._user_message:
+                    error._for_user(_WRONG_FILE, "retry")
+                raise
+
+    def _import(self, path: PathArgument) -> Loan:
         now, codes = self._clock.now(), self._files.codes()
         answer = _read_file(path)
         if "permit" in answer:
-            with self._scope.renaming():
-                return self._import_permit(answer)
+            return self._import_permit(answer)
         allowance = Allowance.from_answer({**answer, "session_id": BORROWED}, self._verifier, now.wall)
         _check_time(allowance.claims.iat, allowance.claims.exp, now.wall, "The loan", "Borrow a seat again.")
         loans, now = self._files.held(self._verifier, self._clock), self._clock.now()

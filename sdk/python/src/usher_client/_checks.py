@@ -73,6 +73,8 @@ class Checks:
         """The state to announce. It becomes worse only after every server was tried."""
         self.is_of_key = True
         """Whether the permit belongs to the key of this start."""
+        self.why_not_paid: Optional[UsherError] = None
+        """Why the paid permit did not start before the trial."""
         self._choice = choice
         self._keys = keys
         self._has_key = choice.key is not None
@@ -102,12 +104,14 @@ class Checks:
 
     def resume(self) -> bool:
         """Hold the stored permit. Return False if the key must acquire; raise if the start fails."""
+        if self._choice.fallback is not None:
+            # Its updates may have been renewed.
+            try:
+                self._has_key = False
+                return self._resume(self._choice.fallback)
+            except UsherError as error:
+                self._has_key, self.why_not_paid = True, error
         return self._choice.permit is not None and self._resume(self._choice.permit)
-
-    def resume_fallback(self) -> bool:
-        """After a trial that did not start: check the paid permit, whose updates may have been renewed."""
-        self._has_key = False
-        return self._choice.fallback is not None and self._resume(self._choice.fallback)
 
     def _take(self, held: HeldPermit) -> HeldPermit:
         self._held = self._files.adopt(held)
@@ -277,8 +281,14 @@ class Checks:
             elif isinstance(error, _STOPS):
                 self._stop(last.permit, error.code)
             return error
+
+        def renewed(stored: HeldPermit) -> HeldPermit:
+            # A permit of the same second can name other parts.
+            is_repeated = permit.issue == stored.permit.issue
+            return replace(stored, permit=permit) if is_repeated else stored.renewed(permit, mark)
+
         with self._guard:
-            self._held = self._files.update(self._held, lambda stored: stored.renewed(permit, mark))
+            self._held = self._files.update(self._held, renewed)
             self._answered_at = self._clock.now().wall
         return None
 

@@ -423,9 +423,12 @@ class Engine:
             self._instead = replace(self.standing, phase=Phase.OVER, error=error)
             self._announce(State.LOST)
             return
-        if self._checks.resume_fallback():
+        if self._checks.why_not_paid is not None:
+            error = self._checks.why_not_paid
+        elif error.code == "LICENSE_REVOKED" and not self._keys.is_given and self._checks.resume_other():
+            log.warning("The license of the last key was revoked. The earlier activation of this computer is used")
             return
-        if not isinstance(error, Refused):
+        elif not isinstance(error, Refused):
             is_mistyped = _pasted.is_mistyped_key(self._keys.entered or "")
             if self._checks.resume_other():
                 why = "has a typing error" if is_mistyped else "could not be checked, because no server answered"

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import stat
 import sys
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Dict, Iterable, Iterator, Optional, Tuple
 
@@ -22,6 +22,12 @@ _SERIAL_FILES = ("device/serial", "serial", "device/cid", "device/wwid", "wwid")
 _VIRTUAL_DISKS = ("loop", "ram", "zram", "dm-", "md", "sr", "nbd")
 # Serial numbers that all disks of a hypervisor have. Such a disk may have its own worldwide name.
 PLACEHOLDER_DISKS = ("vb1234-56789", "sn: 000001", "naa.5000000000000000")
+PLACEHOLDER_BOARDS = (
+    "00020003000400050006000700080009",
+    "03000200040005000006000700080009",
+    "123456781234567890abcddeefaabbcc",
+    "785634123412785690abcddeefaabbcc",
+)
 _CONTAINER_MARKS = (".dockerenv", "run/.containerenv")
 _CPU_FIELDS = ("vendor_id", "model name", "CPU implementer", "CPU part", "Serial")
 _ADDRESS = r"[0-9a-f]{2}(:[0-9a-f]{2}){5}"
@@ -50,7 +56,7 @@ class Hardware:
     is_wsl: bool = False
     """Whether Linux runs in Windows, where disks and cards get new ids at each start."""
     disk_names: Tuple[str, ...] = ()
-    """The worldwide names of the disks whose serial number is a placeholder."""
+    """The worldwide names of the disks whose serial number is a placeholder; on Windows, the serial numbers."""
     is_image: bool = False
     """Whether this is a container without its host's machine-id. The disks that it sees are not its own."""
 
@@ -60,11 +66,12 @@ class Hardware:
         if sys.platform == "darwin":
             return cls(platform_id=_platform_ids.macos_host_uuid())
         if sys.platform == "win32":
-            return cls(
+            windows = cls(
                 platform_id=_platform_ids.windows_machine_guid(),
                 firmware_id=_platform_ids.firmware_uuid(_platform_ids.windows_firmware_tables()),
                 windows_adapters=_platform_ids.adapters(_platform_ids.windows_interface_rows()),
             )
+            return windows.with_disks(_platform_ids.windows_disk_descriptors())
         cards, disks, machine_id = list(_wired_cards(root)), dict(_disks(root)), _machine_id(root)
         return cls(
             machine_id=machine_id,
@@ -77,6 +84,12 @@ class Hardware:
             assigned_addresses=tuple(_assigned_addresses(cards)),
             is_wsl="microsoft" in (_text(root / "proc/sys/kernel/osrelease") or "").lower(),
         )
+
+    def with_disks(self, descriptors: Iterable[bytes]) -> Hardware:
+        """Add the disks of a Windows machine whose board has no unique id."""
+        if self.firmware_id not in (None, *PLACEHOLDER_BOARDS):
+            return self
+        return replace(self, disk_names=tuple(filter(None, map(_platform_ids.disk_serial, descriptors))))
 
     @property
     def mac(self) -> Optional[str]:

@@ -79,7 +79,7 @@ class Choice:
     others: Sequence[HeldPermit] = ()
     """The paid permits of other keys, if the entered key has none."""
     fallback: Optional[HeldPermit] = None
-    """A paid permit that does not cover this build. It is checked if the trial does not start."""
+    """A paid permit that does not cover this build. It is checked before the trial starts."""
     is_for_all_accounts: bool = False
     """Whether the permit that is acquired is stored for all accounts."""
 
@@ -106,9 +106,9 @@ class Keys:
         own, trial = permit_of(self.entered), permit_of(self.trial)
         # Another version of the application may have kept its key.
         is_outdated = not self.is_given and own is not None and not own.permit.claims.covers(released)
-        if self.entered is not None and not (is_outdated and covering):
-            return Choice(self.entered, own, () if own else paid)
         has_trial = self.trial is not None and (trial is None or trial.seconds_left(now) > 0)
+        if self.entered is not None and not (is_outdated and (covering or has_trial)):
+            return Choice(self.entered, own, () if own else paid)
         if covering or (paid and not has_trial):
             return Choice(None, covering or paid[0])
         return Choice(self.trial, trial, fallback=next(iter(paid), None))

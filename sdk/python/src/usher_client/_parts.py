@@ -10,7 +10,7 @@ import sys
 from dataclasses import dataclass
 from typing import Dict, List, Optional, Sequence, Tuple
 
-from ._hardware import PLACEHOLDER_DISKS, Hardware
+from ._hardware import PLACEHOLDER_BOARDS, PLACEHOLDER_DISKS, Hardware
 
 Ids = Tuple[Optional[str], Optional[str], Optional[str]]
 
@@ -19,12 +19,7 @@ CANDIDATES_SENT_MAX = 4
 _SHARED_DISKS = ("qemu", "qm000", "drive-", "persistent-disk", "nvme_card", "vmware")
 _SHARED_IDS = ("52:54:00:12:34:56", "00020003000400050006000700080009")
 # The same, but permits of release 0.3.0 can be bound to them.
-_PLACEHOLDERS = (
-    *PLACEHOLDER_DISKS,
-    "03000200040005000006000700080009",
-    "123456781234567890abcddeefaabbcc",
-    "785634123412785690abcddeefaabbcc",
-)
+_PLACEHOLDERS = (*PLACEHOLDER_DISKS, *PLACEHOLDER_BOARDS)
 
 # Set only by `usher_client.testing.hardware`.
 ids_of_test: Optional[Ids] = None
@@ -88,7 +83,8 @@ class Parts:
     def for_permit(self, license_id: str, hw: Sequence[str]) -> Parts:
         """Return the parts as a permit knows them, so that an added part changes nothing."""
         named = self.named_by(license_id, hw)
-        if not any(named):
+        # A lone disk or adapter was a container's or a board's. Many installed systems can have its id.
+        if not any(named) or (not hw[0] and sum(map(bool, hw)) == 1 and self.candidates[0]):
             return self
         if not self.is_chosen and sum(map(bool, hw)) > 1:
             named = tuple(one or first for one, first in zip(named, self.hashes))
@@ -120,12 +116,16 @@ def _present(hardware: Hardware, platform: str) -> Sequence[List[str]]:
     if platform == "darwin":
         return [], _ordered([hardware.platform_id]), []
     if platform == "win32":
-        return _ordered([hardware.platform_id]), _ordered([hardware.firmware_id]), _ordered(*hardware.windows_adapters)
+        boards = _ordered([hardware.firmware_id], _unshared(hardware.disk_names))
+        return _ordered([hardware.platform_id]), boards, _ordered(*hardware.windows_adapters)
     if hardware.is_wsl:
         return _ordered([hardware.machine_id]), [], []
-    disks = [disk for disk in hardware.disks if not any(word in disk.lower() for word in _SHARED_DISKS)]
     cards = _ordered(hardware.radios, hardware.macs, hardware.assigned_addresses)
-    return _ordered([hardware.machine_id]), _ordered(disks, hardware.disk_names), cards
+    return _ordered([hardware.machine_id]), _ordered(_unshared(hardware.disks), hardware.disk_names), cards
+
+
+def _unshared(disks: Sequence[str]) -> List[str]:
+    return [disk for disk in disks if not any(word in disk.lower() for word in _SHARED_DISKS)]
 
 
 def _ordered(*kinds: Sequence[Optional[str]]) -> List[str]:

@@ -70,7 +70,8 @@ class PermitFiles:
                 with contextlib.suppress(*BROKEN):
                     is_ours = said["aud"] == product if product else body["prefix"] == prefix(key)
                     has_part = any(parts.named_by(said["lic"], said["hw"]))
-                    if is_ours and has_part and not said.get("trial") and not self._is_for_this_machine(said):
+                    has_ended = _exists(self._path("returned", StateName("returned", said["lic"], "", "").stem))
+                    if is_ours and has_part and not (said.get("trial") or has_ended or self._is_for_this_machine(said)):
                         return "This computer was activated, but too much of its hardware has changed."
         if any(_is_forbidden(self._path(_VALID, name)) for name in _names(self._directory)):
             return f"An activation in {self._directory} belongs to another account, and cannot be read."
@@ -104,6 +105,8 @@ class PermitFiles:
         """Store a permit for all accounts. Raise `ConfigurationError` if that fails."""
         if self._system is None:
             return
+        if not permit.claims.all:
+            log.warning("Any account can deactivate this computer. Activate it again after the server's upgrade to 0.4")
         name = next((held.name for held in self._shared(permit)), _usual_name(permit))
         body = _encoded(_body_of(HeldPermit(name, permit, mark, "", prefix(key))), StateName(_VALID, "", "", ""))
         try:

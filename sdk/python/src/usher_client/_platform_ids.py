@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import struct
 import sys
-from typing import Dict, List, Optional, Tuple
+from typing import Dict, Iterator, List, Optional, Tuple
 
 # The provider of the SMBIOS tables, and the length of the header that Windows puts in front of them.
 _SMBIOS = int.from_bytes(b"RSMB", "big")
@@ -17,6 +17,11 @@ _TABLE_HEADER_BYTES = 8
 _WITHOUT_STATISTICS, _WITH_STATISTICS = 2, 0
 _HARDWARE, _FILTER, _CONNECTOR = 1, 2, 4
 _WIRELESS, _WIRED = 71, 6
+# Of a STORAGE_DEVICE_DESCRIPTOR: RemovableMedia, SerialNumberOffset, BusType.
+_DISK = struct.Struct("<10x?13xII")
+# SCSI, ATA, RAID, SAS, SATA, eMMC and NVMe.
+_BUILT_IN_BUSES = (1, 3, 8, 10, 11, 13, 17)
+_DISKS_MAX, _SHARED, _EXISTING, _QUERY_PROPERTY = 8, 3, 3, 0x2D1400
 
 
 def macos_host_uuid() -> Optional[str]:
@@ -71,6 +76,33 @@ def firmware_uuid(tables: bytes) -> Optional[str]:
             return found.hex() if len(found) == 16 and len(set(found)) > 1 else None
         rest = rest[rest[1] :].partition(b"\0\0")[2]
     return None
+
+
+def windows_disk_descriptors() -> Iterator[bytes]:
+    """Yield the STORAGE_DEVICE_DESCRIPTOR of each disk. Asking for it needs no access to the disk."""
+    if sys.platform != "win32":
+        return
+    import ctypes
+
+    kernel = ctypes.WinDLL("kernel32")
+    kernel.CreateFileW.restype = ctypes.c_void_p
+    for number in range(_DISKS_MAX):
+        disk = ctypes.c_void_p(kernel.CreateFileW(rf"\\.\PhysicalDrive{number}", 0, _SHARED, None, _EXISTING, 0, None))
+        if disk.value != ctypes.c_void_p(-1).value:
+            found, length = ctypes.create_string_buffer(1024), ctypes.c_uint32()
+            kernel.DeviceIoControl(disk, _QUERY_PROPERTY, bytes(12), 12, found, len(found), ctypes.byref(length), None)
+            kernel.CloseHandle(disk)
+            yield found.raw[: length.value]
+
+
+def disk_serial(descriptor: bytes) -> Optional[str]:
+    """Return the serial number of a built-in disk."""
+    if len(descriptor) < _DISK.size:
+        return None
+    is_removable, start, bus = _DISK.unpack_from(descriptor)
+    serial = descriptor[start:].partition(b"\0")[0].strip()
+    is_usable = start and not is_removable and bus in _BUILT_IN_BUSES and serial.isascii() and len(set(serial)) > 1
+    return serial.decode("ascii") if is_usable else None
 
 
 def windows_interface_rows() -> bytes:

@@ -14,6 +14,7 @@ from ._errors import ConfigurationError, UsherError
 from ._log import log
 from ._permit_files import stored_permits
 from ._root_file import Root, read_roots
+from ._store import default_directory
 from ._system_files import is_of_administrator, system_directory
 from ._variables import POD_VARIABLES, URL_VARIABLES, argument, find
 
@@ -68,9 +69,15 @@ def read_scope(
     if find(own, URL_VARIABLES) is None:
         own["USHER_URL"] = ",".join(file["urls"])
     shared = env.get("USHER_STATE_DIR")
-    if shared and any(said.get("aud") == code for _, said in stored_permits(_pasted.path(shared))):
+    if shared and _best_permit(_pasted.path(shared), code) > _best_permit(default_directory(own), code):
         own.setdefault("USHER_STATE_DIR", shared)
     return Scope(own, code, file["root"], trial_key or file.get("trial_key"), file.get("ca"), f"{prefix}_")
+
+
+def _best_permit(directory: Optional[Path], product: str) -> int:
+    """Return 2 if the directory has a paid permit of the product, 1 for a trial, else 0."""
+    found = (said for _, said in stored_permits(directory) if said.get("aud") == product)
+    return max((1 if said.get("trial") else 2 for said in found), default=0)
 
 
 def _parse(text: str) -> Dict[str, Any]:

@@ -16,7 +16,7 @@ from ._announcer import Announcer, Callback, Callbacks, PositionCallback
 from ._checks import Checks
 from ._clock import Clock, SystemClock
 from ._engine import Engine, chance, new_request_id
-from ._errors import UsherError
+from ._errors import ConfigurationError, UsherError
 from ._exchange import Exchange, Identity
 from ._http import Transport
 from ._loan_files import LoanFiles
@@ -33,6 +33,10 @@ from ._system_files import require_administrator, system_directory
 from ._terms import Terms
 
 RELEASE_SECONDS = 5.0
+
+_FILES_STAY = (
+    "The seat is free, but its files on this computer cannot be deleted. Check that your folders can be written."
+)
 
 
 class _Seat(Terms):
@@ -102,14 +106,18 @@ class _Seat(Terms):
         paid = [held for held in files.of_application(settings.license.key) if not held.permit.claims.trial]
         # The permit that a start uses comes first. Only a key that is not kept stands for one license.
         paid.sort(key=lambda held: choice.permit is None or held.permit.token != choice.permit.permit.token)
-        if keys.is_given and not keys.is_kept:
-            del paid[1:]
-        if not paid and not (keys.is_kept and keys.kept.read()):
+        # One for all accounts is not this user's, unless a start uses it.
+        paid[1:] = [] if keys.is_given and not keys.is_kept else [one for one in paid[1:] if not one.permit.claims.all]
+        if choice.fallback is not None or not (paid or (keys.is_kept and keys.kept.read())):
             return False
         with settings.scope.renaming():
             for held in paid:
                 self._permit_calls().deactivate(held.permit, keys.entered)
-                files.give_up(held)
+                try:
+                    files.give_up(held)
+                except ConfigurationError as error:
+                    raise error._for_user(_FILES_STAY, "retry") from None
+                self.forget_key()
                 self._stop(RELEASE_SECONDS)
             self._stop(RELEASE_SECONDS)
             self.forget_key()
@@ -186,17 +194,22 @@ class _Seat(Terms):
             raise settings.no_key()
         if choice.is_for_all_accounts:
             require_administrator(system_directory(settings.scope.env))
-        why = "" if choice.permit and not choice.permit.permit.claims.trial else settings.why_not_activated()
+        # Any other start either fails with this note, or activates the computer again.
+        why = settings.why_not_activated() if choice.key == settings.keys.trial else ""
         if why:
             log.warning("%s", why)
+        store.computer = settings.machine.mark if settings.machine.parts.is_chosen else None
         owner = store.own()
         record = store.load(verifier, self._clock)
         # After a crash, the next process uses the instance name of the crashed one, so that it gets the same seat.
         instance = settings.instance or (record.instance if owner and record else new_instance())
         facts = settings.client_facts(instance)
         is_for_all = choice.is_for_all_accounts or (choice.permit is not None and choice.permit.permit.claims.all)
-        headers = {**settings.headers, **({"Usher-All-Accounts": "true"} if is_for_all else {})}
-        identity = Identity(settings.license.key, hardware_id, settings.user_token, facts, headers, settings.use)
+        asked = "true" if choice.is_for_all_accounts else "keep"
+        headers = {**settings.headers, **({"Usher-All-Accounts": asked} if is_for_all else {})}
+        identity = Identity(
+            choice.key or settings.license.key, hardware_id, settings.user_token, facts, headers, settings.use
+        )
         pace = Pace(len(settings.servers), settings.timeout, settings.acquire_timeout, settings.wait)
         has_spare = any(held.can_start(now, settings.released) for held in choice.others)
         if has_spare or choice.fallback or _pasted.is_mistyped_key(settings.license.key):

@@ -126,8 +126,10 @@ class Settings:
         files = self.permit_files()
         choice = self.keys.choose(files.of_application(self.license.key), self.released, now)
         is_shared = choice.permit is not None and files.is_shared(choice.permit.permit)
-        if self.is_for_all_accounts and self.keys.is_given and not is_shared:
-            return Choice(choice.key, is_for_all_accounts=True)
+        if self.is_for_all_accounts and not is_shared:
+            if self.keys.entered is None:
+                raise self.no_key()
+            return Choice(self.keys.entered, is_for_all_accounts=True)
         return choice
 
     def why_not_activated(self) -> str:

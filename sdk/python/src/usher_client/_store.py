@@ -110,6 +110,8 @@ class Store:
         # The last token that was loaded or saved. Any other is a new grant.
         self._token: Optional[str] = None
         self._warned: Set[str] = set()
+        self.computer: Optional[str] = None
+        """The machine's mark, if a variable names it. Another computer can have that name, but not its token."""
         self.is_shared = False
         """Whether another process owned the file at the last attempt to take it."""
 
@@ -175,6 +177,8 @@ class Store:
 
     def _read(self, path: Path, verifier: Verifier, clock: Clock) -> Record:
         body = _decoded(path, self._name)
+        if self.computer and body.get("computer", self.computer) != self.computer:
+            raise ValueError("it belongs to another computer")
         mark = _mark_from_json(body["mark"])
         # The clocks are read after the file. A mark from a later moment would look like a restart of the machine.
         allowance = Allowance.from_json(body["grant"], verifier, mark.reached_by(clock.now()))
@@ -195,6 +199,7 @@ class Store:
                 "grant": record.allowance.to_json(),
                 "mark": _mark_to_json(record.mark),
                 "instance": record.instance,
+                **({"computer": self.computer} if self.computer else {}),
             }
             with self._quietly():
                 replace_private(self._path, _encoded(body, self._name))

@@ -12,6 +12,6 @@ mod store;
 
 pub(crate) use kept_key::KeptKey;
 pub(crate) use loans::{Codes, LoanFiles, SeatLoans, latest_codes, product_prefix};
-pub(crate) use permits::{PermitFile, PermitFiles, StoredPermit, has_permit_of};
+pub(crate) use permits::{PermitFile, PermitFiles, StoredPermit, has_paid_permit};
 pub(crate) use slots::own_slot;
 pub(crate) use store::{StateName, Store};

@@ -92,6 +92,8 @@ struct Body {
     grant: Signed,
     mark: StoredMark,
     instance: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    computer: Option<String>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -189,6 +191,8 @@ pub(super) fn lock_briefly<T>(file: &Path, work: impl FnOnce() -> T) -> T {
 
 /// The state file of one seat.
 pub(crate) struct Store {
+    /// The machine's mark, if a variable names it. Another computer can have that name, but not its token.
+    pub(crate) computer: Option<String>,
     directory: Option<PathBuf>,
     name: StateName,
     lock: Lock,
@@ -205,6 +209,7 @@ impl Store {
     /// Opens nothing yet. Without a directory nothing is kept.
     pub(crate) fn new(directory: Option<&Path>, name: StateName) -> Self {
         Self {
+            computer: None,
             directory: directory.map(Path::to_owned),
             name,
             lock: Lock::Untried,
@@ -257,7 +262,18 @@ impl Store {
     pub(crate) fn load(&self, verifier: &Verifier, clock: &Clock) -> Option<Record> {
         let stored = self.path()?;
         let read = |path: &Path| {
-            let Body { grant, mark, instance } = serde_json::from_str(self.name.read_at(path)?.get())?;
+            let Body {
+                grant,
+                mark,
+                instance,
+                computer,
+            } = serde_json::from_str(self.name.read_at(path)?.get())?;
+            if computer
+                .zip(self.computer.as_ref())
+                .is_some_and(|(its, own)| its != *own)
+            {
+                return Err(io::Error::other("it belongs to another computer"));
+            }
             let mark = Mark::from(mark);
             // The clocks are read after the file: a mark that is ahead of the boot clock would count as a restart.
             let allowance = verifier
@@ -309,6 +325,7 @@ impl Store {
             grant: token.allowance.signed.clone(),
             mark: (&token.mark).into(),
             instance: instance.to_owned(),
+            computer: self.computer.clone(),
         };
         let path = self.name.path(&directory);
         match to_raw_value(&body)

@@ -60,7 +60,7 @@ pub(super) struct Hardware {
     is_platform_the_board: bool,
     /// WSL draws all ids except the machine-id at each start.
     is_wsl: bool,
-    /// The worldwide names of the disks whose serial number is a placeholder.
+    /// The worldwide names of the disks whose serial number is a placeholder; on Windows, the serial numbers.
     disk_names: Vec<String>,
     place: Place,
 }
@@ -77,7 +77,16 @@ enum Place {
 
 impl Hardware {
     pub(super) fn of_this_machine() -> Self {
-        system::platform_ids().map_or_else(|| Self::read(Path::new("/")), Self::of_platform)
+        let of_platform = |ids| Self::of_platform(ids).with_disks(system::disk_descriptors);
+        system::platform_ids().map_or_else(|| Self::read(Path::new("/")), of_platform)
+    }
+
+    /// Adds the disks of a Windows machine whose board has no unique id.
+    pub(super) fn with_disks(mut self, descriptors: impl FnOnce() -> Vec<Vec<u8>>) -> Self {
+        if (self.firmware_id.as_deref()).is_none_or(|id| id == SHARED_FIRMWARE_ID || is_placeholder(id)) {
+            self.disk_names = descriptors().iter().filter_map(|one| disk_serial(one)).collect();
+        }
+        self
     }
 
     pub(super) fn of_platform(ids: PlatformIds) -> Self {
@@ -311,6 +320,22 @@ fn assigned_address(card: &Path) -> Option<String> {
         6 if bytes[0] & LOCALLY_ADMINISTERED != 0 => Some(address),
         _ => None,
     }
+}
+
+/// The serial number in the `STORAGE_DEVICE_DESCRIPTOR` of a built-in disk.
+fn disk_serial(descriptor: &[u8]) -> Option<String> {
+    /// SCSI, ATA, RAID, SAS, SATA, eMMC and NVMe.
+    const BUILT_IN_BUSES: [u32; 7] = [1, 3, 8, 10, 11, 13, 17];
+    let number = |at: usize| Some(u32::from_le_bytes(*descriptor.get(at..)?.first_chunk()?));
+    let (start, bus, is_removable) = (number(24)?, number(28)?, descriptor[10] != 0);
+    let serial = descriptor
+        .get(start as usize..)?
+        .split(|byte| *byte == 0)
+        .next()?
+        .trim_ascii();
+    let is_unique = serial.is_ascii() && serial.iter().any(|byte| *byte != serial[0]);
+    (start > 0 && !is_removable && BUILT_IN_BUSES.contains(&bus) && is_unique)
+        .then(|| String::from_utf8_lossy(serial).into_owned())
 }
 
 /// The system's UUID in these SMBIOS tables. A structure is its type, its length, its fields, and texts that end with two

@@ -74,10 +74,13 @@ impl Parts {
     /// The parts as a permit knows them, so that an added part changes nothing.
     pub(crate) fn for_permit(&self, permit: &PermitClaims) -> Self {
         let mut hashes = self.named_by(permit);
-        if hashes.iter().all(Option::is_none) {
+        let has_several = permit.hardware.iter().filter(|part| !part.is_empty()).count() > 1;
+        // A lone disk or adapter was a container's or a board's. Many installed systems can have its id.
+        let is_of_container = !has_several && permit.hardware[0].is_empty() && !self.candidates[0].is_empty();
+        if is_of_container || hashes.iter().all(Option::is_none) {
             return self.clone();
         }
-        if !self.is_chosen && permit.hardware.iter().filter(|part| !part.is_empty()).count() > 1 {
+        if !self.is_chosen && has_several {
             hashes = [0, 1, 2].map(|n| hashes[n].take().or_else(|| self.hashes[n].clone()));
         }
         Self {

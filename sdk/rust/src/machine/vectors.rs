@@ -162,7 +162,8 @@ fn windows_and_macos_have_the_parts_of_the_shared_vectors() {
             adapters: rows.filter(|row| row["length"] == 6).map(adapter).collect(),
             firmware_tables: [vec![0; 8], vec![1, 24, 0, 0, 0, 0, 0, 0], bytes(&case["firmware_id"])].concat(),
         };
-        assert_header(&case, &Hardware::of_platform(ids));
+        let disks = || case["disks"].as_array().into_iter().flatten().map(bytes).collect();
+        assert_header(&case, &Hardware::of_platform(ids).with_disks(disks));
     }
 }
 

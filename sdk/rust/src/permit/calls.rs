@@ -24,13 +24,8 @@ pub(crate) struct Check<'a> {
 }
 
 impl Check<'_> {
-    /// The newer permit; `None` if the server confirms the last one.
-    pub(crate) fn make(
-        &self,
-        transport: &mut Transport,
-        index: usize,
-        timeout: Duration,
-    ) -> Result<Option<Permit>, Error> {
+    /// The present permit.
+    pub(crate) fn make(&self, transport: &mut Transport, index: usize, timeout: Duration) -> Result<Permit, Error> {
         let (last, verifier, nonce) = (self.last, self.verifier, new_nonce());
         let body = json!({"permit": last.text, "hardware_id": verifier.hardware_id, "client": self.facts});
         let mut headers = verifier.parts.for_permit(&last.claims).headers();
@@ -47,7 +42,7 @@ impl Check<'_> {
         if new.claims.license != last.claims.license || !(is_repeated || new.is_newer_than(last)) {
             return Err(Error::signature(NOT_NEWER));
         }
-        Ok(Some(new).filter(|_| !is_repeated))
+        Ok(new)
     }
 }
 

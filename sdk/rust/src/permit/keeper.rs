@@ -394,10 +394,12 @@ impl Keeper {
                 };
                 let sent = shared.clock.now();
                 let new = check.make(transport, index, Duration::from_secs_f64(timeout))?;
-                Ok(new.map_or_else(
-                    || self.held.clone(),
-                    |new| HeldPermit::granted(new, &sent).replacing(check.last),
-                ))
+                let mut held = HeldPermit::granted(new, &sent).replacing(check.last);
+                // A permit of the same second can name other parts, but gives no more time.
+                if held.permit.rank() == check.last.rank() {
+                    (held.mark, held.stopped) = (self.held.mark.clone(), self.held.stopped);
+                }
+                Ok(held)
             })
     }
 

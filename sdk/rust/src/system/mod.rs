@@ -18,8 +18,13 @@ pub(crate) use unix::{hand_over, host_name, is_of_administrator, name, seconds_s
 pub use windows::spawn;
 #[cfg(windows)]
 pub(crate) use windows::{
-    boot_id, host_name, is_of_administrator, name, platform_ids, proxy_settings, seconds_since_boot,
+    boot_id, disk_descriptors, host_name, is_of_administrator, name, platform_ids, proxy_settings, seconds_since_boot,
 };
+
+#[cfg(unix)]
+pub(crate) const fn disk_descriptors() -> Vec<Vec<u8>> {
+    Vec::new()
+}
 
 /// What macOS and Windows have instead of the files of Linux.
 #[derive(Debug, Default)]

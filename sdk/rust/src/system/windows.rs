@@ -1,7 +1,10 @@
 //! Windows.
 
+use std::fs::{File, OpenOptions};
 use std::io;
 use std::os::windows::ffi::OsStrExt;
+use std::os::windows::fs::OpenOptionsExt;
+use std::os::windows::io::AsRawHandle;
 use std::path::Path;
 use std::ptr::null_mut;
 use std::thread::{Builder, JoinHandle};
@@ -15,6 +18,7 @@ use windows_sys::Win32::Security::Authorization::{GetNamedSecurityInfoW, SE_FILE
 use windows_sys::Win32::Security::{
     IsWellKnownSid, OWNER_SECURITY_INFORMATION, WinBuiltinAdministratorsSid, WinLocalSystemSid,
 };
+use windows_sys::Win32::System::IO::DeviceIoControl;
 use windows_sys::Win32::System::LibraryLoader::{
     GET_MODULE_HANDLE_EX_FLAG_FROM_ADDRESS, GET_MODULE_HANDLE_EX_FLAG_PIN, GetModuleHandleExW,
 };
@@ -75,6 +79,37 @@ pub(crate) fn is_of_administrator(path: &Path) -> bool {
         LocalFree(found);
         is_known
     }
+}
+
+/// The `STORAGE_DEVICE_DESCRIPTOR` of each disk. Asking for it needs no access to the disk.
+pub(crate) fn disk_descriptors() -> Vec<Vec<u8>> {
+    const QUERY_PROPERTY: u32 = 0x002D_1400;
+    let open = |number| {
+        OpenOptions::new()
+            .access_mode(0)
+            .open(format!(r"\\.\PhysicalDrive{number}"))
+            .ok()
+    };
+    let describe = |disk: File| {
+        let (query, mut found, mut length) = ([0_u8; 12], vec![0_u8; 1024], 0);
+        // SAFETY: the handle is open, and the call stays within the given sizes.
+        unsafe {
+            let (query, found) = (query.as_ptr().cast(), found.as_mut_ptr().cast());
+            DeviceIoControl(
+                disk.as_raw_handle(),
+                QUERY_PROPERTY,
+                query,
+                12,
+                found,
+                1024,
+                &raw mut length,
+                null_mut(),
+            );
+        }
+        found.truncate(length as usize);
+        found
+    };
+    (0..8).filter_map(open).map(describe).collect()
 }
 
 /// The system's name and version.

@@ -103,6 +103,9 @@ impl Known {
         let find = |hardware| ledger.activation_for(license, ActivationNo::new(0), hardware);
         let choices = |n: usize| self.0[n].iter().map(|(_, part)| Some(*part)).chain([None]);
         let all = choices(0).flat_map(|a| choices(1).flat_map(move |b| choices(2).map(move |c| Hardware([a, b, c]))));
+        // A lone disk or adapter was a container's or a board's. Many installed systems can have its id.
+        let all = all
+            .filter(|Hardware(parts)| parts[0].is_some() || parts.iter().flatten().count() > 1 || self.0[0].is_empty());
         let stored = find(hashed)
             .or_else(|| all.filter_map(find).min_by_key(|row| row.no))?
             .hardware;

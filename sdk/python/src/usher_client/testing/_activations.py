@@ -65,7 +65,7 @@ class Activations:
         """Answer `acquire`, `check`, `deactivate` or `list`. `is_trial` says whether the key is the trial's."""
         if call == "acquire":
             made = self._activate(request, is_trial=is_trial)
-            made.is_for_all_accounts |= request.headers.get("usher-all-accounts") == "true"
+            made.is_for_all_accounts |= request.headers.get("usher-all-accounts") in ("true", "keep")
             return self._permit(made, request)
         if call == "list":
             if is_trial:
@@ -118,6 +118,8 @@ class Activations:
         parts, stored = self._parts(request), activation.parts.hashes
         lists = request.headers.get("usher-hardware-candidates", ",,").split(",")
         has_several = sum(map(bool, stored)) > 1
+        if not has_several and not stored[0] and lists[0]:
+            return parts
         return Parts(
             tuple(
                 known if known and known in (sent, *listed.split(".")) else sent if has_several else ""

@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::value::to_raw_value;
 
-pub(crate) use self::unverified::has_permit_of;
+pub(crate) use self::unverified::has_paid_permit;
 use super::store::{StateName, StoredMark, lock_briefly};
 use super::{canonical, latest_codes, private};
 use crate::allowance::{Display, Verifier};
@@ -210,16 +210,16 @@ impl PermitFiles {
     }
 
     fn last_ended(&self, permit: &Permit, activation: &str) -> Option<Rank> {
-        private::read(&self.returned_path(permit, activation)).ok()
+        private::read(&self.returned_path(&permit.claims, activation)).ok()
     }
 
     fn record_end(&self, permit: &Permit, activation: &str) -> Result<(), Error> {
-        let path = self.returned_path(permit, activation);
+        let path = self.returned_path(&permit.claims, activation);
         private::write(&path, &permit.rank()).map_err(|error| private::unwritable(&path, &error))
     }
 
-    fn returned_path(&self, permit: &Permit, activation: &str) -> PathBuf {
-        let name = StateName::new(["returned", permit.claims.license.as_str(), activation, ""]);
+    fn returned_path(&self, permit: &trust::PermitClaims, activation: &str) -> PathBuf {
+        let name = StateName::new(["returned", permit.license.as_str(), activation, ""]);
         self.directory.join(format!("returned-{}.json", name.stem))
     }
 

@@ -18,8 +18,10 @@ fn permits_in(directory: &Path) -> impl Iterator<Item = (Body, PermitClaims)> {
     })
 }
 
-pub(crate) fn has_permit_of(directory: &Path, product: &str) -> bool {
-    permits_in(directory).any(|(_, said)| said.product.as_str() == product)
+/// Whether the directory has a paid permit of the product, or only a trial; `None` if it has neither.
+pub(crate) fn has_paid_permit(directory: &Path, product: &str) -> Option<bool> {
+    let found = permits_in(directory).filter(|(_, said)| said.product.as_str() == product);
+    found.map(|(_, said)| !said.is_trial).max()
 }
 
 impl PermitFiles {
@@ -36,7 +38,12 @@ impl PermitFiles {
         let was_own = |(body, said): (Body, PermitClaims)| {
             let product = license.product.as_deref();
             let is_ours = product.map_or(body.prefix == license.prefix(), |code| said.product.as_str() == code);
-            is_ours && !said.is_trial && parts.named_by(&said).iter().any(Option::is_some) && !parts.have(&said)
+            let has_ended = self.returned_path(&said, "").exists();
+            is_ours
+                && !said.is_trial
+                && !has_ended
+                && parts.named_by(&said).iter().any(Option::is_some)
+                && !parts.have(&said)
         };
         if permits_in(&self.directory).chain(permits_in(&self.system)).any(was_own) {
             return Some("This computer was activated, but too much of its hardware has changed.".to_owned());
