@@ -98,7 +98,7 @@ sdk-bindings: bindings-tools $(KIT) build $(LANGUAGES:%=%-build) ## Test the SDK
 		$(PYTEST) $(IN_PARALLEL) sdk/bindings $(CHOSEN)
 
 compare-sdks: $(LANGUAGES:%=%-build)
-	$(WITH_NODE) $(ISOLATED) $(PYTHON) sdk/c/bench/compare.py $(USHER) $(TARGET)/sdk/seat $(BUILT_LIBRARY) \
+	$(WITH_NODE) $(ISOLATED) $(PYTHON) sdk/c/bench/compare.py $(USHER) $(TARGET)/sdk/seat dist/usher-c/lib/libusher.so \
 		$(foreach language,$(LANGUAGES),'$(language)=$(COST_$(language))')
 
 mono-tools:

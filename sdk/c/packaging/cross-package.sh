@@ -12,16 +12,16 @@ name=usher-c-$version-$platform
 prefix=$dist/$name
 
 # One package at a time: together, the library would get the feature `unverified` that usher-run asks for.
-build() { "$here/cross-cargo.sh" "${2:-${platform/universal/arm64}}" "$folder" --release --package "$1"; }
+build() { "$here/cross-cargo.sh" "${processor:-${platform/universal/arm64}}" "$folder" --release --package "$@"; }
 
-# Copies a static library, and renames what another Rust library or a binding in the same program would define too.
+# Copies a static library, and renames what another Rust library in the same program would define too.
 copy_static() {
     local own
     own=$("$llvm/llvm-ar" t "$1" | grep '^usher[.-]')
     install -m 644 "$1" "$2"
     "$llvm/llvm-ar" x --output "$work" "$2" "$own"
     "$llvm/llvm-nm" --extern-only --defined-only --just-symbol-name "$work/$own" |
-        grep -E 'EMPTY_PANIC|rust_eh_personality|Java_|napi_' | sed 's/.*/& usher_private_&/' > "$work/names"
+        grep -E 'EMPTY_PANIC|rust_eh_personality' | sed 's/.*/& usher_private_&/' > "$work/names"
     if [[ $platform == windows-* ]]; then
         # It cannot read the members that import from DLLs.
         "$llvm/llvm-objcopy" --redefine-syms "$work/names" "$work/$own"
@@ -37,7 +37,20 @@ require_old_glibc() {
     printf '%s\n' "$newest" GLIBC_2.17 | sort --version-sort --check=quiet || { echo "$1 needs $newest, not 2.17." >&2; exit 1; }
 }
 
+# The packages of the bindings get a library with their entries.
+for_bindings=$folder/libraries/$platform
 built=$(build usher-c)/release
+mkdir -p "$for_bindings"
+case $platform in
+    windows-*) install -m 644 "$built/usher.dll" "$for_bindings" ;;
+    linux-*) require_old_glibc "$built/libusher.so" && install -m 644 "$built/libusher.so" "$for_bindings" ;;
+    macos-*)
+        intel=$(processor=macos-x64 build usher-c)/release
+        python3 "$here/macos.py" "$for_bindings/libusher.dylib" "$built/libusher.dylib" "$intel/libusher.dylib"
+        ;;
+esac
+
+build usher-c --no-default-features > /dev/null
 [[ $platform == macos-* ]] || build usher-run > /dev/null
 rm -rf "$prefix" "$prefix.zip" "$prefix.tar.gz"
 case $platform in
@@ -55,7 +68,7 @@ case $platform in
         require_old_glibc "$prefix/bin/usher-run"
         ;;
     macos-*)
-        intel=$(build usher-c macos-x64)/release
+        processor=macos-x64 build usher-c --no-default-features > /dev/null
         "$here/install-interface.sh" "$prefix" "libusher.a -framework Security -framework CoreFoundation -framework SystemConfiguration"
         copy_static "$built/libusher.a" "$work/arm64.a"
         copy_static "$intel/libusher.a" "$work/x64.a"
@@ -66,9 +79,7 @@ case $platform in
 esac
 install -m 644 "$here/../../../LICENSE" "$prefix"
 python3 "$here/../../../packaging/notices.py" "$(basename "$(dirname "$built")")" > "$prefix/THIRD-PARTY-LICENSES"
-
-# For the packages of the bindings.
-find "$prefix" -regex '.*\(usher\.\(so\|dll\|dylib\)\|LICENSES\)' -exec install -D -m 644 -t "$folder/libraries/$platform" {} +
+install -m 644 "$prefix/THIRD-PARTY-LICENSES" "$for_bindings"
 
 cd "$dist"
 if [[ $platform == windows-* ]]; then

@@ -8,6 +8,10 @@
 int _fltused;
 void *type_info_methods __asm__("\"??_7type_info@@6B@\"");
 
+/* msvcrt.dll lacks these. Of a number and NaN, they return the number. */
+double fmax(double one, double other) { return one > other || other != other ? one : other; }
+double fmin(double one, double other) { return one < other || other != other ? one : other; }
+
 /* The linker sorts sections by name, so each pair encloses thread-local data, its callbacks or the constructors. */
 typedef void (*constructor)(void);
 IN_SECTION(".tls") static char tls_first;

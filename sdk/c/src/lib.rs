@@ -8,6 +8,7 @@
 mod activation;
 mod borrow;
 mod boundary;
+#[cfg(feature = "bindings")]
 mod bridge;
 mod error;
 mod journal;

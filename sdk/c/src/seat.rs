@@ -74,6 +74,7 @@ fn details(seat: &Seat) -> Value {
     MEMBERS.iter().map(|(name, read)| (*name, read(seat))).collect()
 }
 
+#[cfg(feature = "bindings")]
 pub(crate) fn member(seat: &Seat, name: &str) -> Value {
     let found = MEMBERS.iter().find(|(known, _)| *known == name);
     found.map(|(_, read)| read(seat)).into()

@@ -232,6 +232,15 @@ def test_macos_and_windows_verify_certificates_themselves(monkeypatch: pytest.Mo
     assert (context.check_hostname, context.verify_mode) == (True, ssl.CERT_REQUIRED)
 
 
+def test_the_ca_of_a_product_file_does_not_depend_on_the_system(
+    secure: FakeUsher, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    system = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    monkeypatch.setattr("usher_client._tls._asking_system", lambda: system)
+    with secure.seat(product_file=secure.product_file, ca_file=None) as seat:
+        assert (seat.state, system.get_ca_certs()) == (State.ACTIVE, [])
+
+
 def test_a_certificate_for_another_name_is_refused(secure: FakeUsher) -> None:
     with Proxy(("127.0.0.1", _port(secure))) as proxy, pytest.MonkeyPatch.context() as patch:
         patch.setenv("HTTPS_PROXY", proxy.url)

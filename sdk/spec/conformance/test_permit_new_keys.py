@@ -15,6 +15,12 @@ from .test_permit_stops import keep_key
 WARNING = "Enter the license key to activate it again"
 
 
+def assert_one_warning(sdk: Sdk, program: Program, capfd: pytest.CaptureFixture[str]) -> None:
+    assert [WARNING in warning for warning in program.seat["warnings"]] == [True]
+    # Only these drivers print their log.
+    assert capfd.readouterr().err.count(WARNING) == (sdk.name in ("python", "rust"))
+
+
 def fail_checks(machine: Machine, server: FakeUsher) -> None:
     """Moves the time until two more rounds have ended, which the begin of a third one shows."""
     before = len(bodies(server, "check"))
@@ -64,7 +70,7 @@ def test_a_failed_activation_leaves_the_permit_and_is_repeated(
     activating.refuse(code, "acquire")
     fail_checks(machine, activating)
     assert (program.state(), machine.permit["permit"]) == ("active", old)
-    assert capfd.readouterr().err.count(WARNING) == 1
+    assert_one_warning(sdk, program, capfd)
     activating.allow()
     await_activation(machine, program, activating)
     assert (program.events(1), program.do("event", 0)) == (["active"], {})
@@ -84,7 +90,8 @@ def test_without_a_key_the_permit_runs_until_its_end(
     assert program.state() == "active"
     machine.advance(30 * DAY)
     assert program.events(2) == ["active", "lost"]
-    assert (len(bodies(activating, "acquire")), capfd.readouterr().err.count(WARNING)) == (1, 1)
+    assert len(bodies(activating, "acquire")) == 1
+    assert_one_warning(sdk, program, capfd)
 
 
 @pytest.mark.parametrize(

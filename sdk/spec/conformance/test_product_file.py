@@ -14,7 +14,10 @@ from .machine import HARDWARE, Machine, bodies
 from .program import Program, Sdk
 from .vendor import Vendor
 
-as_administrator = pytest.mark.skipif(os.geteuid() != 0, reason="only root can write the files for all accounts")
+as_administrator = pytest.mark.skipif(
+    os.geteuid() != 0 or "wine" in os.environ.get("SDKS", ""),
+    reason="only root can write the files for all accounts, and Wine gives no file to an administrator",
+)
 
 # Runs a command under a root folder that has the folders of the real one, but another /etc and none of its files.
 OWN_ROOT = """set -e

@@ -450,6 +450,12 @@ class WrongProduct(Refused, SignatureInvalid):
 
     default_code = "WRONG_PRODUCT"
     default_remedy = "Enter the key of this application."
+
+    def __init__(self, message: str, **details: Any) -> None:
+        """Have the `reason` that programs know from such an answer."""
+        super().__init__(message, **details)
+        self.reason = "wrong_product"
+
     _python_hint = ""
 
 

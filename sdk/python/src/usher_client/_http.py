@@ -149,7 +149,12 @@ class Transport:
         try:
             proxy = proxy_for(server)
             tls = self._authorities.context() if server.scheme == "https" else None
-            return _open(server, proxy, tls, max(deadline - time.monotonic(), 0.05))
+            try:
+                return _open(server, proxy, tls, max(deadline - time.monotonic(), 0.05))
+            except ssl.SSLCertVerificationError:
+                if not self._authorities.switch():
+                    raise
+                return _open(server, proxy, self._authorities.context(), max(deadline - time.monotonic(), 0.05))
         except UsherError as error:
             raise CallFailed(error, maybe_sent=False) from error
         except Exception as error:

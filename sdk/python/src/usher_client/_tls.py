@@ -46,6 +46,7 @@ class Authorities:
         self._only = _named([("ca_file", given), ("USHER_CACERT", env.get("USHER_CACERT"))])[:1]
         self._added = _named([(name, env.get(name)) for name in _SHARED_VARIABLES])
         self._context: Optional[ssl.SSLContext] = None
+        self._spare: Optional[ssl.SSLContext] = None
         self._used: List[str] = []
 
     def context(self) -> ssl.SSLContext:
@@ -53,6 +54,12 @@ class Authorities:
         if self._context is None:
             self._context = self._trusting_only(*self._only[0]) if self._only else self._trusting_system()
         return self._context
+
+    def switch(self) -> bool:
+        """After a certificate was not trusted: use the other context from now on. Return whether there is one."""
+        if self._spare is not None:
+            self._context, self._spare = self._spare, self._context
+        return self._spare is not None
 
     def _trusting_only(self, name: str, path: Path) -> ssl.SSLContext:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -67,6 +74,9 @@ class Authorities:
     def _trusting_system(self) -> ssl.SSLContext:
         context = _asking_system()
         self._used = ["the system's"]
+        if context is not None and self._pem:
+            # Windows and macOS have further rules for a private CA, so they are not asked about the product's.
+            self._spare = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         if context is None:
             context = ssl.create_default_context()
             # The CAs of companies that inspect TLS often lack extensions which the strict mode of 3.13 requires.
@@ -76,7 +86,7 @@ class Authorities:
             try:
                 # The product file has it on one line, which OpenSSL does not read.
                 bodies = re.findall(r"BEGIN CERTIFICATE-----([^-]*)", self._pem)
-                context.load_verify_locations(cadata=b"".join(map(base64.b64decode, bodies)))
+                (self._spare or context).load_verify_locations(cadata=b"".join(map(base64.b64decode, bodies)))
                 self._used.append("that of the product file")
             except (OSError, ValueError, TypeError) as error:
                 log.warning("The CA of product_file is ignored: %s", error)

@@ -65,35 +65,41 @@ impl Tls {
 
     fn verifier(&self) -> Result<Arc<dyn ServerCertVerifier>, Error> {
         let Some(path) = &self.ca_file else {
-            let more = self
-                .additions
+            // Windows and macOS have further rules for a private CA, so they are not asked about the product's.
+            let own = self
+                .ca
                 .iter()
-                .flat_map(|path| certificates(path).unwrap_or_default())
-                .chain(
-                    self.ca
-                        .iter()
-                        .flat_map(|pem| CertificateDer::pem_slice_iter(pem.as_bytes()).flatten()),
-                );
-            let is_valid = |certificate: &CertificateDer<'_>| RootCertStore::empty().add(certificate.clone()).is_ok();
-            let system = match more.filter(is_valid).collect::<Vec<_>>() {
-                more if more.is_empty() => Verifier::new(provider()),
-                // Settings for other programs must not cost the system's trust.
-                more => Verifier::new_with_extra_roots(more, provider()).or_else(|_| Verifier::new(provider())),
+                .flat_map(|pem| CertificateDer::pem_slice_iter(pem.as_bytes()).flatten());
+            let system = self.system();
+            return match Named::new(own.collect(), system.clone().ok()) {
+                Some(named) => Ok(Arc::new(named)),
+                None => system,
             };
-            let none = |error| {
-                Error::configuration(format!(
-                    "This computer's CA certificates cannot be used ({error}). Install them, or name a file in USHER_CACERT."
-                ))
-            };
-            return Ok(Arc::new(system.map_err(none)?));
         };
         let unusable = |why: String| Error::configuration(format!("The CA file cannot be used: {why}."));
-        let named = certificates(path).map_err(unusable)?;
-        let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(named.clone());
-        let usual = WebPkiServerVerifier::builder_with_provider(roots.into(), provider()).build();
-        let usual = usual.map_err(|_| unusable(format!("{} contains no valid certificate", path.display())))?;
-        Ok(Arc::new(Named { named, usual }))
+        let named = Named::new(certificates(path).map_err(unusable)?, None);
+        Ok(Arc::new(named.ok_or_else(|| {
+            unusable(format!("{} contains no valid certificate", path.display()))
+        })?))
+    }
+
+    fn system(&self) -> Result<Arc<dyn ServerCertVerifier>, Error> {
+        let more = self
+            .additions
+            .iter()
+            .flat_map(|path| certificates(path).unwrap_or_default());
+        let is_valid = |certificate: &CertificateDer<'_>| RootCertStore::empty().add(certificate.clone()).is_ok();
+        let system = match more.filter(is_valid).collect::<Vec<_>>() {
+            more if more.is_empty() => Verifier::new(provider()),
+            // Settings for other programs must not cost the system's trust.
+            more => Verifier::new_with_extra_roots(more, provider()).or_else(|_| Verifier::new(provider())),
+        };
+        let none = |error| {
+            Error::configuration(format!(
+                "This computer's CA certificates cannot be used ({error}). Install them, or name a file in USHER_CACERT."
+            ))
+        };
+        Ok(Arc::new(system.map_err(none)?))
     }
 
     pub(super) fn explain(&self, target: &str, fault: &rustls::Error) -> Error {
@@ -173,6 +179,20 @@ pub(super) fn certificate_ends(certificate: &CertificateDer<'_>) -> Option<f64> 
 struct Named {
     named: Vec<CertificateDer<'static>>,
     usual: Arc<WebPkiServerVerifier>,
+    /// It judges the certificates of other CAs.
+    others: Option<Arc<dyn ServerCertVerifier>>,
+}
+
+impl Named {
+    /// `None` if none of the certificates is valid.
+    fn new(named: Vec<CertificateDer<'static>>, others: Option<Arc<dyn ServerCertVerifier>>) -> Option<Self> {
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(named.clone());
+        let usual = WebPkiServerVerifier::builder_with_provider(roots.into(), provider())
+            .build()
+            .ok()?;
+        Some(Self { named, usual, others })
+    }
 }
 
 impl ServerCertVerifier for Named {
@@ -193,7 +213,12 @@ impl ServerCertVerifier for Named {
                 verify_server_name(&ParsedCertificate::try_from(certificate)?, name)
                     .map(|()| ServerCertVerified::assertion())
             }
-            verdict => verdict,
+            // Only a certificate of a named CA gets as far as its name.
+            verdict @ (Ok(_)
+            | Err(rustls::Error::InvalidCertificate(CertificateError::NotValidForNameContext { .. }))) => verdict,
+            Err(error) => (self.others.as_ref()).map_or(Err(error), |others| {
+                others.verify_server_cert(certificate, intermediates, name, ocsp, now)
+            }),
         }
     }
 
