@@ -99,6 +99,7 @@ def test_copies_of_a_disk_image_share_a_fingerprint_and_differ_in_their_marks() 
 
 
 def test_only_a_measured_machine_sends_a_mark(server: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("usher_client._machine.is_container", lambda _: True)
     server.seat().acquire().release()
     monkeypatch.delenv("USHER_FINGERPRINT")
     monkeypatch.setattr(Hardware, "read", lambda root: Hardware(machine_id=MACHINE_ID))

@@ -180,6 +180,7 @@ def test_a_proxy_that_wants_https_is_named(server: FakeUsher) -> None:
 
 def test_a_private_ca_needs_no_authority_key_identifier(monkeypatch: pytest.MonkeyPatch) -> None:
     """Python 3.13 requires it by default, and clusters of version 0.1.0 have certificates without it."""
+    monkeypatch.setattr("usher_client._tls._asking_system", lambda: None)
     monkeypatch.setattr("usher_client.testing._tls.HAS_AUTHORITY_KEY_IDENTIFIER", False)
     with FakeUsher(tls=True) as server:
         with server.seat(acquire_timeout=5) as seat:
@@ -259,6 +260,7 @@ def test_a_ca_file_that_cannot_be_read_is_named(server: FakeUsher, tmp_path: Pat
 def test_the_ca_variables_of_other_programs_add_to_the_systems(
     secure: FakeUsher, monkeypatch: pytest.MonkeyPatch, variable: str
 ) -> None:
+    monkeypatch.setattr("usher_client._tls._asking_system", lambda: None)
     system = SimpleNamespace(openssl_cafile=secure.ca_file, capath=None)
     monkeypatch.setattr("ssl.get_default_verify_paths", lambda: system)
 

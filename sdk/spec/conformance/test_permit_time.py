@@ -37,6 +37,20 @@ def test_one_jump_ahead_is_forgiven(sdk: Sdk, machine: Machine, activating: Fake
     assert start(machine, sdk) == "active"
 
 
+def test_a_jump_can_be_corrected_in_two_steps(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    assert start(machine, sdk) == "active"
+    with activating.cut_off():
+        machine.set_back(-YEAR)
+        assert start(machine, sdk) == "PERMIT_EXPIRED"
+        machine.set_back(YEAR - 20 * DAY)
+        assert start(machine, sdk) == "active"
+        machine.set_back(20 * DAY)
+        machine.advance(15 * DAY)
+        assert start(machine, sdk) == "active"
+        machine.advance(16 * DAY)
+        assert start(machine, sdk) == "PERMIT_EXPIRED"
+
+
 def test_a_running_program_survives_a_jump_ahead(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
     program = machine.run(sdk).acquire()
     with activating.cut_off():

@@ -14,8 +14,9 @@ from .machine import HARDWARE, Machine, bodies
 from .program import Program, Sdk
 from .vendor import Vendor
 
+UNDER_WINE = "wine" in os.environ.get("SDKS", "")
 as_administrator = pytest.mark.skipif(
-    os.geteuid() != 0 or "wine" in os.environ.get("SDKS", ""),
+    os.geteuid() != 0 or UNDER_WINE,
     reason="only root can write the files for all accounts, and Wine gives no file to an administrator",
 )
 
@@ -90,12 +91,13 @@ def test_a_permit_is_still_found_in_the_shared_directory(sdk: Sdk, machine: Mach
         assert machine.run(sdk, {"HOME": str(machine.folder)}).acquire().seat["activation"] == activation
 
 
+@pytest.mark.skipif(UNDER_WINE, reason="Wine does not let a test choose the default directory")
 def test_a_trial_in_the_shared_directory_hides_no_purchase(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
     del machine.options["state_dir"]
     machine.run(sdk, license_key=activating.trial_key).acquire()
     embed(machine, activating)
     del machine.options["state_dir"]
-    home = {"XDG_STATE_HOME": str(machine.folder / "home"), "LOCALAPPDATA": str(machine.folder / "home")}
+    home = {"XDG_STATE_HOME": str(machine.folder / "home")}
     machine.run(sdk, {**home, "USHER_STATE_DIR": ""}, license_key=activating.license_key).acquire()
     assert not machine.run(sdk, home).acquire().seat["trial"]
 

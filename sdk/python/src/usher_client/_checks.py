@@ -224,7 +224,7 @@ class Checks:
             self._held = self._files.update(last, self._counted)
             if self._held.permit.follows(last.permit):
                 self._schedule()
-            is_forgiven = self._held.mark.has_forgiven and not last.mark.has_forgiven
+            is_forgiven = self._held.mark.progress > last.mark.progress
             if is_forgiven or (self._held.stopped and not last.stopped):
                 self._due = -math.inf
             self._publish()

@@ -12,6 +12,7 @@ the token is lost too, which ends the grace.
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, replace
 from typing import Optional, Tuple
 
@@ -30,6 +31,7 @@ class Jump:
     before: float
     """The time at which it began."""
     seconds: float
+    """What is still counted of it."""
     is_forgiven: bool = False
 
 
@@ -68,17 +70,22 @@ class Mark:
         """Whether a jump was taken back."""
         return self.jump is not None and self.jump.is_forgiven
 
+    @property
+    def progress(self) -> float:
+        """It grows each time that a part of a jump is taken back."""
+        return -math.floor(self.jump.seconds) if self.jump and self.jump.is_forgiven else -math.inf
+
     def without_jump(self, now: Reading) -> Optional[Mark]:
-        """Return the mark at `now` without its jump, if the clock has returned from it and none was forgiven before."""
+        """Return the mark at `now` without its jump, as far as the clock has returned from it."""
         mark = self.advanced(now)
         jump = mark.jump
-        if jump is None or jump.is_forgiven or not mark.set_back(now):
+        if jump is None or jump.seconds <= 0 or not mark.set_back(now):
             return None
         if now.wall < jump.before - SET_BACK_TOLERANCE_SECONDS:
             return None
         seconds = min(mark.at.wall - now.wall, jump.seconds)
         at = replace(now, wall=mark.at.wall - seconds)
-        return Mark(mark.reached - seconds, at, jump=replace(jump, is_forgiven=True))
+        return Mark(mark.reached - seconds, at, jump=Jump(jump.before, jump.seconds - seconds, is_forgiven=True))
 
     def covering(self, seconds: float) -> Mark:
         """Return the mark to save when the next save is up to `seconds` away."""

@@ -167,7 +167,7 @@ class HeldPermit:
             return self
         if other.permit.follows(self.permit):
             return replace(self, permit=other.permit, mark=other.mark, stopped=other.stopped)
-        mark = max(self.mark, other.mark, key=lambda mark: (mark.has_forgiven, mark.reached_by(now)))
+        mark = max(self.mark, other.mark, key=lambda mark: (mark.progress, mark.reached_by(now)))
         return replace(self, mark=mark, stopped=self.stopped or other.stopped)
 
     def renewed(self, permit: Permit, mark: Mark) -> HeldPermit:

@@ -74,8 +74,8 @@ class Authorities:
     def _trusting_system(self) -> ssl.SSLContext:
         context = _asking_system()
         self._used = ["the system's"]
-        if context is not None and self._pem:
-            # Windows and macOS have further rules for a private CA, so they are not asked about the product's.
+        if context is not None and (self._pem or self._added):
+            # Windows and macOS have further rules for a private CA, so they are not asked about these.
             self._spare = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         if context is None:
             context = ssl.create_default_context()
@@ -92,7 +92,7 @@ class Authorities:
                 log.warning("The CA of product_file is ignored: %s", error)
         for name, path in self._added:
             try:
-                _load(context, path, name)
+                _load(self._spare or context, path, name)
                 self._used.append(f"those in {path} ({name})")
             except ConfigurationError as error:
                 log.warning("%s is ignored: %s", name, error.message)

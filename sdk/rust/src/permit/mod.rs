@@ -236,7 +236,7 @@ impl HeldPermit {
 
     /// Takes what another program knows about the same permit.
     pub(crate) fn join(&mut self, other: &Self, now: &Reading) {
-        let order = |mark: &Mark| (mark.has_forgiven(), mark.reached_by(now));
+        let order = |mark: &Mark| (mark.progress(), mark.reached_by(now));
         if order(&other.mark) > order(&self.mark) {
             self.mark = other.mark.clone();
         }

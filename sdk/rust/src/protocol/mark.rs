@@ -13,6 +13,7 @@ const BOOT_TOLERANCE_SECONDS: f64 = 1.0;
 pub(crate) struct Jump {
     /// The time at which it began.
     pub(crate) before: f64,
+    /// What is still counted of it.
     pub(crate) seconds: f64,
     pub(crate) is_forgiven: bool,
 }
@@ -76,10 +77,16 @@ impl Mark {
         self.jump.is_some_and(|jump| jump.is_forgiven)
     }
 
-    /// The mark at `now` without its jump, if the clock has returned from it and none was forgiven before.
+    /// It grows each time that a part of a jump is taken back.
+    pub(crate) fn progress(&self) -> f64 {
+        let forgiven = self.jump.filter(|jump| jump.is_forgiven);
+        forgiven.map_or(f64::NEG_INFINITY, |jump| -jump.seconds.floor())
+    }
+
+    /// The mark at `now` without its jump, as far as the clock has returned from it.
     pub(crate) fn without_jump(&self, now: &Reading) -> Option<Self> {
         let mut mark = self.advanced(now);
-        let jump = mark.jump.filter(|jump| !jump.is_forgiven && mark.is_set_back(now))?;
+        let jump = mark.jump.filter(|jump| jump.seconds > 0.0 && mark.is_set_back(now))?;
         if now.wall < jump.before - SET_BACK_TOLERANCE_SECONDS {
             return None;
         }
@@ -87,6 +94,7 @@ impl Mark {
         mark.reached -= seconds;
         mark.at.wall -= seconds;
         mark.jump = Some(Jump {
+            seconds: jump.seconds - seconds,
             is_forgiven: true,
             ..jump
         });

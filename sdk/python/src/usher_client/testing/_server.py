@@ -314,7 +314,9 @@ class FakeUsher:
         self._is_closed = True
         for node in self._nodes:
             node.close()
-        self._directory.cleanup()
+        # A check of a released seat may still be using its files.
+        with contextlib.suppress(OSError):
+            self._directory.cleanup()
 
     def __enter__(self) -> FakeUsher:
         """Nothing more to do."""
