@@ -53,8 +53,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         # The real nodes get no other host. A case that names one to a client calls `require_isolation`.
         item.add_marker("loopback_only")
         values = item.callspec.params.values() if hasattr(item, "callspec") else ()
-        has_wrapper = any(isinstance(value, Sdk) and value.name in WRAPPERS for value in values)
-        (deselected if has_wrapper and not item.get_closest_marker("bindings") else kept).append(item)
+        names = {value.name for value in values if isinstance(value, Sdk)}
+        is_needless = not names.isdisjoint(WRAPPERS) and not item.get_closest_marker("bindings")
+        (deselected if is_needless or names == {os.environ.get("TESTED")} else kept).append(item)
     config.hook.pytest_deselected(items=deselected)
     items[:] = kept
 
