@@ -117,15 +117,8 @@ fn its_welcome_contains_everything_that_is_needed() {
         .unwrap()
         .trim()
         .to_owned();
-    let root = text
-        .lines()
-        .find_map(|line| line.strip_prefix("root file "))
-        .unwrap()
-        .trim()
-        .to_owned();
-    let text = crate::usher::redact(
-        &text,
-        &[(&url, "http://127.0.0.1:4600"), (&root, "/tmp/vendor-root.json")],
-    );
+    let root = text.lines().find_map(|line| line.strip_prefix("root file ")).unwrap();
+    let folder = root.trim().strip_suffix("/vendor-root.json").unwrap();
+    let text = crate::usher::redact(&text, &[(&url, "http://127.0.0.1:4600"), (folder, "/tmp")]);
     compare("welcome", &text);
 }

@@ -7556,7 +7556,10 @@ export interface components {
         };
         /** @description What an application needs to get a seat. Nothing in it is secret. */
         ProductFile: {
-            /** @description The cluster's CA in PEM, if the API uses TLS. Applications trust it beside the system's. */
+            /**
+             * @description The cluster's CA in PEM, if the API uses TLS. Applications trust it beside the system's. It has no line breaks,
+             *     so that the file has no backslash and can be pasted into source code.
+             */
             ca?: string | null;
             /** @description The product's code. */
             product: string;

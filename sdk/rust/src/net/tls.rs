@@ -177,7 +177,7 @@ pub(super) fn certificate_ends(certificate: &CertificateDer<'_>) -> Option<f64> 
 /// the usual rules refuse for a server.
 #[derive(Debug)]
 struct Named {
-    named: Vec<CertificateDer<'static>>,
+    certificates: Vec<CertificateDer<'static>>,
     usual: Arc<WebPkiServerVerifier>,
     /// It judges the certificates of other CAs.
     others: Option<Arc<dyn ServerCertVerifier>>,
@@ -191,7 +191,11 @@ impl Named {
         let usual = WebPkiServerVerifier::builder_with_provider(roots.into(), provider())
             .build()
             .ok()?;
-        Some(Self { named, usual, others })
+        Some(Self {
+            certificates: named,
+            usual,
+            others,
+        })
     }
 }
 
@@ -209,7 +213,9 @@ impl ServerCertVerifier for Named {
             .verify_server_cert(certificate, intermediates, name, ocsp, now)
         {
             // The dates have passed their check by then: they have errors of other kinds.
-            Err(rustls::Error::InvalidCertificate(CertificateError::Other(_))) if self.named.contains(certificate) => {
+            Err(rustls::Error::InvalidCertificate(CertificateError::Other(_)))
+                if self.certificates.contains(certificate) =>
+            {
                 verify_server_name(&ParsedCertificate::try_from(certificate)?, name)
                     .map(|()| ServerCertVerified::assertion())
             }
