@@ -148,9 +148,15 @@ class Cluster(Client):
         return until(agreed, "a leader", every=0.02)
 
     def let_lead(self, node: Member) -> None:
-        if self.leader() is not node:
-            self.must("POST", "/cluster/transfer", {"to": node.id})
-            until(lambda: self.leader() is node, f"{node.name} leads")
+        """Asks again if another node wins the election, as it can when `node` is slow."""
+
+        def leads() -> bool:
+            leader = self.leader()
+            if leader is not node:
+                leader.client(self.token).call("POST", "/cluster/transfer", {"to": node.id})
+            return leader is node
+
+        until(leads, f"{node.name} leads")
 
     def wait_until_agreed(self) -> Json:
         """Waits until all nodes run, vote and have the same audit log. Returns its size and root."""
