@@ -98,6 +98,10 @@ async fn a_floating_seat_is_refused_to_a_build_after_the_updates_until_they_are_
         undated.dates.updates_until.unwrap().get(),
         seconds(&refused["updates_until"])
     );
+    for ancient in ["0001-01-01", "1969-12-31", "1970-01-01"] {
+        let dated = [("Usher-Released", ancient)];
+        MACHINE.acquire(&server, &key, &dated).await.expect(200);
+    }
     MACHINE
         .acquire(&server, &key, &[("Usher-Released", "March")])
         .await

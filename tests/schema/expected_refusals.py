@@ -141,7 +141,8 @@ EXPECTED = [
     Expected("no request of a machine", "activate_machine", "request", "^expected the machine's|copy it again"),
     Expected("no return code", "deactivate_machine", "return_code", "^expected return_"),
     Expected("no return code", "return_seat", "return_code", "^expected return_"),
-    # For this header, schemathesis also counts "0" as valid, which its pattern excludes.
+    # For these headers, schemathesis also counts "0" as valid, which their patterns exclude.
+    Expected("no candidates", "*", "Usher-Hardware-Candidates", "^expected three lists"),
     Expected("no activation", "acquire_seat", "Usher-Replace", "^expected act_"),
     Expected("no checkpoint", "export_audit", "size", "^give the size of a checkpoint"),
     # A schema cannot describe a signature.

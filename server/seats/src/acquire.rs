@@ -95,8 +95,8 @@ impl From<Permit> for Answered {
         "Usher-Nonce" = Option<String>, Header, nullable = false, pattern = "^[0-9a-f]{32}$",
         description = "Random digits that a permit repeats as `non`.",
     ), (
-        "Usher-All-Accounts" = Option<String>, Header, nullable = false, pattern = "^(true|false)$",
-        description = "`true` if every account of the machine can read the permit.",
+        "Usher-All-Accounts" = Option<String>, Header, nullable = false, pattern = "^(true|keep)$",
+        description = "`true` if every account of the machine can read the permit. `keep` asks for that where it is allowed.",
     ), (
         "Usher-From-Variables" = Option<String>, Header, nullable = false, pattern = "^(true|false)$",
         description = "Whether a variable names the machine or the instance. A floating plan can refuse that.",

@@ -11892,7 +11892,7 @@ export interface operations {
                 "Usher-Product"?: string;
                 /** @description Random digits that a permit repeats as `non`. */
                 "Usher-Nonce"?: string;
-                /** @description `true` if every account of the machine can read the permit. */
+                /** @description `true` if every account of the machine can read the permit. `keep` asks for that where it is allowed. */
                 "Usher-All-Accounts"?: string;
                 /** @description Whether a variable names the machine or the instance. A floating plan can refuse that. */
                 "Usher-From-Variables"?: string;

@@ -62,10 +62,14 @@ pub fn end<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Timestam
     Ok(Option::deserialize(deserializer)?.map(|End(end)| end))
 }
 
-/// The first moment of a day that is written as `YYYY-MM-DD`.
+/// The first moment of a day that is written as `YYYY-MM-DD`. A day before 1970, such as the default date of .NET, is
+/// the earliest time.
 pub fn day_begins(text: &str) -> Option<At> {
-    let is_plain = text.len() == 10 && text.parse::<jiff::civil::Date>().is_ok();
-    Some(read(text, Edge::Begins).ok().filter(|_| is_plain)?.0)
+    let day: jiff::civil::Date = text.parse().ok().filter(|_| text.len() == 10)?;
+    if day.year() < 1970 {
+        return Some(At::from_ms(0));
+    }
+    Some(read(text, Edge::Begins).ok()?.0)
 }
 
 /// Like [`end`], for an end that is required.
