@@ -7,7 +7,7 @@ use usher_api::folded;
 use super::Answered;
 use super::connection::Connection;
 use super::export::{self, Exportable};
-use super::output::Output;
+use super::output::{Cell, Output};
 use super::resource::{Kind, cell, clear, minute, set, text};
 use crate::client::Call;
 
@@ -115,6 +115,10 @@ const KIND: Kind = Kind {
         ("id", |item| cell(item, "/id")),
         ("email", |item| cell(item, "/email")),
         ("reference", |item| cell(item, "/reference")),
+        ("in use", |item| {
+            let totals = item["holding"]["totals"].as_array().into_iter().flatten();
+            Cell::new(totals.map(|total| text(total, "/text")).collect::<Vec<_>>().join("; "))
+        }),
         ("created", |item| minute(item, "/created_at")),
         ("version", |item| cell(item, "/version")),
     ],

@@ -68,7 +68,7 @@ pub(super) fn long_seconds(text: &str) -> Result<u64, String> {
 }
 
 /// The seats of a license without a limit: the most that a license can have.
-pub(super) const UNLIMITED: u32 = 10_000_000;
+pub(super) const UNLIMITED: u32 = usher_api::counting::UNLIMITED;
 
 /// A number of seats, or `unlimited`.
 pub(super) fn seats(text: &str) -> Result<u32, String> {

@@ -7,11 +7,11 @@ use super::Answered;
 use super::connection::Connection;
 use super::entitlement_flags::EntitlementEdits;
 use super::offer::Offer;
-use super::output::{Cell, Output, remark};
+use super::output::{Cell, Output, Style, remark};
 use super::parse;
-use super::plan_flags::PlanFlags;
-use super::resource::{Kind, Paging, cell, entitlements, minute, set, span};
-use super::seat_kind::{self, has_activations, seats_text, setting};
+use super::plan_flags::{self, PlanFlags};
+use super::resource::{Kind, Paging, cell, entitlements, minute, set, span, text};
+use super::seat_kind::{self, has_activations, of_sessions, seats_text, setting};
 use super::unit_flags::{self, UnitFlags};
 
 /// Manage plans: the tiers of a product, with seats, times and entitlements
@@ -85,6 +85,22 @@ Example:
         plan: String,
     },
     Offer(Offer),
+    /// Archive a plan: it is not for sale and gets no new licenses; its licenses work as before
+    #[command(after_help = "\
+Example:
+  usher plan archive studio:version-1")]
+    Archive {
+        /// The plan
+        plan: String,
+    },
+    /// Take a plan out of the archive
+    #[command(after_help = "\
+Example:
+  usher plan unarchive studio:version-1")]
+    Unarchive {
+        /// The plan
+        plan: String,
+    },
     /// Change a plan; live sessions receive the new terms with their next heartbeat
     #[command(after_help = "\
 Examples:
@@ -150,14 +166,14 @@ const KIND: Kind = Kind {
     columns: &[
         ("PLAN", |item| Cell::new(handle(item))),
         ("NAME", |item| cell(item, "/name")),
-        ("SEATS", |item| Cell::number(seats_text(item, "/seats"))),
+        ("KIND", kind),
+        ("SEATS", |item| Cell::number(seats(item))),
+        ("UNITS", unit_flags::units),
         ("TTL", |item| of_sessions(item, span(item, "/ttl_seconds"))),
-        ("OFFLINE", |item| {
-            cell(item, if has_activations(item) { "/seat" } else { "/offline" })
-        }),
+        ("OFFLINE", |item| of_sessions(item, cell(item, "/offline"))),
         ("GRACE", |item| {
             if has_activations(item) {
-                setting(item, "offline_for_seconds", "forever")
+                offline_for(item)
             } else {
                 Cell::new(grace(item))
             }
@@ -168,18 +184,27 @@ const KIND: Kind = Kind {
         ("plan", |item| Cell::new(handle(item))),
         ("name", |item| cell(item, "/name")),
         ("id", |item| cell(item, "/id")),
-        ("seat", |item| {
-            Cell::new(if has_activations(item) { "activation" } else { "" })
-        }),
-        ("seats", |item| Cell::new(seats_text(item, "/seats"))),
-        ("overage", |item| cell(item, "/overage_max")),
+        ("kind", kind),
+        ("seats", |item| Cell::new(seats(item))),
+        ("overage", |item| unless_trial(item, cell(item, "/overage_max"))),
         ("units", unit_flags::units),
         ("counted features", unit_flags::features),
         ("default use", unit_flags::default_use_of),
         ("trial", |item| setting(item, "trial_seconds", "")),
-        ("offline for", |item| setting(item, "offline_for_seconds", "forever")),
+        ("trial key", |item| cell(item, "/trial_key").styled(Style::Strong)),
+        ("trial license", |item| cell(item, "/trial_license")),
+        ("computers remembered", |item| {
+            Cell::new(if item["kind"] == "trial" {
+                seats_text(item, "/seats")
+            } else {
+                String::new()
+            })
+        }),
+        ("offline for", offline_for),
         ("check every", |item| setting(item, "check_every_seconds", "")),
-        ("free after", |item| setting(item, "free_after_seconds", "never")),
+        ("free after", |item| {
+            unless_trial(item, setting(item, "free_after_seconds", "never"))
+        }),
         ("moves", seat_kind::moves),
         ("chosen fingerprints", |item| {
             if item["activation"].is_null() && item["allow_chosen_fingerprints"] == false {
@@ -187,7 +212,9 @@ const KIND: Kind = Kind {
             }
             setting(item, "allow_chosen_fingerprints", "")
         }),
-        ("list machines", |item| setting(item, "list_machines", "up to 10 seats")),
+        ("list machines", |item| {
+            unless_trial(item, setting(item, "list_machines", "up to 10 seats"))
+        }),
         ("ttl", |item| of_sessions(item, span(item, "/ttl_seconds"))),
         ("heartbeat", |item| of_sessions(item, span(item, "/heartbeat_seconds"))),
         ("offline", |item| of_sessions(item, cell(item, "/offline"))),
@@ -215,9 +242,38 @@ const KIND: Kind = Kind {
     none: "No plans found; `usher plan create PRODUCT CODE` creates one.",
 };
 
-/// A term of sessions. A plan with activations needs it only for released SDKs, and shows it only in JSON.
-fn of_sessions(item: &Value, cell: Cell) -> Cell {
-    if has_activations(item) { Cell::new("") } else { cell }
+fn kind(item: &Value) -> Cell {
+    let kind = item["kind"].as_str().or(item["seat"].as_str()).unwrap_or_default();
+    Cell::new(if item["archived"] == true {
+        format!("{kind}, archived")
+    } else {
+        kind.to_owned()
+    })
+}
+
+/// The seats of a trial are only its room.
+fn seats(item: &Value) -> String {
+    if item["kind"] == "trial" {
+        String::new()
+    } else {
+        seats_text(item, "/seats")
+    }
+}
+
+/// A trial does not run beyond its end.
+fn offline_for(item: &Value) -> Cell {
+    let seconds = |member: &str| item["activation"][member].as_u64();
+    let is_shorter = seconds("trial_seconds")
+        .is_some_and(|trial| seconds("offline_for_seconds").is_none_or(|offline| trial < offline));
+    setting(
+        item,
+        if is_shorter {
+            "trial_seconds"
+        } else {
+            "offline_for_seconds"
+        },
+        "forever",
+    )
 }
 
 /// The offline grace. A strict plan has none, but stores a duration in case its mode is changed.
@@ -230,8 +286,7 @@ fn grace(item: &Value) -> String {
 
 /// How the command line refers to a plan.
 fn handle(item: &Value) -> String {
-    let text = |member: &str| item[member].as_str().unwrap_or_default();
-    format!("{}:{}", text("product_code"), text("code"))
+    format!("{}:{}", text(item, "/product_code"), text(item, "/code"))
 }
 
 impl Noun {
@@ -248,6 +303,8 @@ impl Noun {
             }
             Verb::Offer(offer) => return offer.run(&client, output).await,
             Verb::Show { plan } => KIND.get(&client, &plan).await?,
+            Verb::Archive { plan } => KIND.update(&client, &plan, &json!({"archived": true})).await?,
+            Verb::Unarchive { plan } => KIND.update(&client, &plan, &json!({"archived": false})).await?,
             Verb::Create {
                 product,
                 code,
@@ -285,12 +342,26 @@ impl Noun {
     }
 }
 
-/// Release 0.3.0 accepts this setting for floating seats and ignores it, and so does a cluster until its upgrade is finished.
+/// Warns of the flags that have no effect.
 fn noting_ignored(body: &Value, plan: Value) -> Value {
+    for warning in plan["warnings"].as_array().into_iter().flatten() {
+        let said = format!("`{}` {}", text(warning, "/field"), text(warning, "/problem"));
+        remark(&format!("warning: {}.", plan_flags::with_flags(&said)));
+    }
+    // Release 0.3.0 accepts this setting for floating seats and ignores it, and so does a cluster until its upgrade is finished.
     if body["allow_chosen_fingerprints"] == false && plan["allow_chosen_fingerprints"] == true {
         remark(
             "warning: --allow-chosen-fingerprints=false has no effect until the upgrade is finished; set it again then.",
         );
     }
     plan
+}
+
+/// A setting that a trial does not use.
+fn unless_trial(plan: &Value, setting: Cell) -> Cell {
+    if plan["kind"] == "trial" {
+        Cell::new("")
+    } else {
+        setting
+    }
 }

@@ -41,6 +41,13 @@ impl FromArgMatches for PlanFlags {
     }
 }
 
+/// Replaces the members that a text has in backticks by their flags.
+pub(super) fn with_flags(text: &str) -> String {
+    let replace =
+        |text: String, flag: &PlanFlag| text.replace(&format!("`{}`", flag.member), &format!("--{}", flag.long));
+    PLAN_FLAGS.iter().fold(text.to_owned(), replace)
+}
+
 fn argument(flag: &PlanFlag) -> Arg {
     let (value_name, parser): (String, ValueParser) = match flag.syntax {
         Syntax::Count => ("N".into(), value_parser!(u32).map(Value::from).into()),

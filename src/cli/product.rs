@@ -57,7 +57,7 @@ Example:
     #[command(after_help = "\
 Examples:
   usher product file studio > studio.usher.json
-  usher product file studio --trial-key STUDIO-… --app-url https://license.example > studio.usher.json
+  usher product file studio --app-url https://license.example > studio.usher.json
 
 Pass the file's text to an SDK as `product_file`. Nothing in it is secret.")]
     File(File),
@@ -96,7 +96,7 @@ struct File {
     /// The product's id or code
     product: String,
 
-    /// The key of the product's trial
+    /// The key of the product's trial [default: that of its newest trial plan]
     #[arg(long, value_name = "KEY")]
     trial_key: Option<String>,
 

@@ -10,6 +10,7 @@ use super::failure::Failure;
 use super::output::{Cell, Output, Style};
 use super::parse;
 use super::resource::{Kind, Paging, cell, minute, number, text};
+use super::seat_kind::seats_text;
 use crate::client::Call;
 
 /// Show which requests for a seat were refused, and why
@@ -43,7 +44,7 @@ Examples:
   usher refusal show ref_…
   usher refusal show 'https://license.example:4600/refused#why_…'")]
     Show {
-        /// The refusal's id (ref_…), or the link that the refused user received, which works without a token. The
+        /// The refusal's id (ref_…), the id in the application's error (req_…), or the link that the refused user received, which works without a token. The
         /// request always goes to the servers of --url, not to the one in the link
         #[arg(value_name = "REFUSAL|LINK")]
         refusal: String,
@@ -152,9 +153,9 @@ fn reason(item: &Value) -> String {
         .into_iter()
         .chain(rule)
         .collect();
-    match text(item, "/reason") {
+    let reason = Some(text(item, "/reason")).filter(|reason| reason != "other");
+    match reason.unwrap_or_else(|| text(item, "/code").to_lowercase()) {
         reason if about.is_empty() => reason,
-        reason if reason == "other" => format!("too large ({})", about.join(", ")),
         reason => format!("{reason} ({})", about.join(", ")),
     }
 }
@@ -185,14 +186,14 @@ impl Noun {
             }
             Verb::Show { refusal } => {
                 let refusal = refusal.trim();
-                let item = if refusal.starts_with("ref_") {
+                let item = if refusal.starts_with("ref_") || refusal.starts_with("req_") {
                     KIND.get(&client, refusal).await?
                 } else if refusal.contains("why_") {
                     let body = json!({"link": refusal});
                     client.call(Call::post("/refusals/explain", &body)).await?
                 } else {
                     return Err(Failure::Usage(
-                        "expected a refusal's id (ref_…) or its link (https://…/refused#why_…); in a shell, put the link in \
+                        "expected a refusal's id (ref_…), the id in the error (req_…) or its link (https://…/refused#why_…); in a shell, put the link in \
                          quotes"
                             .to_owned(),
                     ));
@@ -213,16 +214,21 @@ fn explained(item: &Value) -> Vec<(&'static str, Cell)> {
         let texts = pointers.map(|pointer| text(item, pointer));
         Cell::new(texts.into_iter().find(|text| !text.is_empty()).unwrap_or_default())
     };
-    let share = |in_use: &str, limit: &str| match text(item, limit).as_str() {
+    let share = |in_use: &str, limit: &str| match seats_text(item, limit).as_str() {
         "" => Cell::new(""),
+        // An amount of a unit can be as large.
+        _ if item["unit"].is_string() => Cell::new(format!("{} of {}", text(item, in_use), text(item, limit))),
         limit => Cell::new(format!("{} of {limit}", text(item, in_use))),
     };
     let is_denied = item["reason"] == "denied_by_rule";
+    let is_of_names = item["reason"] == "seat_not_assigned";
     let first = minute(item, "/first_at");
     let is_only = first.as_text() == minute(item, "/at").as_text();
     let mut lines = vec![
         ("refusal", of(["/id", "/refusal"])),
         ("reason", Cell::new(reason(item)).styled(Style::Warning)),
+        ("why", cell(item, "/title")),
+        ("message", cell(item, "/detail")),
         ("refused", minute(item, "/at")),
         ("for the first time", if is_only { Cell::new("") } else { first }),
         ("tries", cell(item, "/tries")),
@@ -234,7 +240,7 @@ fn explained(item: &Value) -> Vec<(&'static str, Cell)> {
         ("host", cell(item, "/host")),
         ("needed", cell(item, "/wanted")),
         (
-            "in use then",
+            if is_of_names { "assigned then" } else { "in use then" },
             if is_denied {
                 Cell::new("")
             } else {
@@ -253,7 +259,7 @@ fn explained(item: &Value) -> Vec<(&'static str, Cell)> {
     }
     if item["unit_now"].is_object() {
         lines.push(("in use now", share("/unit_now/in_use", "/unit_now/limit")));
-    } else if item["unit"].is_null() {
+    } else if item["unit"].is_null() && !item["limit"].is_null() && !is_of_names {
         lines.push(("in use now", share("/now/in_use", "/now/limit")));
     }
     lines.push(("renew at", cell(item, "/renewal_url")));

@@ -10,6 +10,11 @@ pub(super) fn has_activations(item: &Value) -> bool {
     item["seat"] == "activation"
 }
 
+/// A cell about sessions. With activations, only SDKs before 0.3.0 have those, so only JSON shows it.
+pub(super) fn of_sessions(item: &Value, cell: Cell) -> Cell {
+    if has_activations(item) { Cell::new("") } else { cell }
+}
+
 /// A setting of a plan's activations, or `none` if it is null. Empty for floating seats.
 pub(super) fn setting(plan: &Value, member: &str, none: &str) -> Cell {
     match plan["activation"].get(member) {

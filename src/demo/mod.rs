@@ -8,6 +8,7 @@
 mod description;
 mod failover;
 mod history;
+mod kinds;
 mod layout;
 mod nodes;
 mod past_clock;

@@ -228,7 +228,7 @@ impl Demo {
         self.bulk_license_key = sample::create_license(client, &customer, "pro", SEATS_BULK).await?;
         self.single_license_key = sample::create_license(client, &customer, "free", 1).await?;
         self.quick_license_key = sample::create_license(client, &customer, "quick", 1).await?;
-        Ok(())
+        super::kinds::create(client, &customer).await
     }
 
     fn start_node(&mut self, place: &Place, node_id: u64) -> Result<()> {

@@ -191,3 +191,15 @@ fn a_measurement_without_answers_is_a_failure() {
     let err = dev.usher(line).expect_code(1).err;
     assert!(err.contains("no call succeeded: INVALID_REQUEST"), "{err}");
 }
+
+#[test]
+fn a_measurement_that_misses_its_work_for_lack_of_seats_is_a_failure() {
+    for line in [
+        "bench --clients 13 --mix heartbeat --duration 300ms --warmup 0s",
+        "bench sessions --count 20 --clients 3",
+        "bench batch --sessions 20 --per-call 3 --clients 2 --duration 200ms",
+    ] {
+        let ended = Dev::start().usher(line).expect_code(1);
+        assert!(ended.err.contains("too few seats"), "{line}: {}", ended.err);
+    }
+}

@@ -154,7 +154,7 @@ fn a_large_demo_has_a_history_and_continues_with_the_real_time() {
     assert_eq!(ages.iter().filter(|age| (71..73).contains(*age)).count(), 6, "{ages:?}");
     assert_eq!(
         ages.iter().filter(|age| **age == 0).count(),
-        4,
+        8,
         "those of any demo: {ages:?}"
     );
     assert_eq!(list("session list -o json").len(), 30);

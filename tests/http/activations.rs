@@ -425,7 +425,7 @@ async fn settings_that_do_not_fit_are_refused_by_name() {
     server.sell(json!({"seat": "activation"})).await;
     for (field, change) in [
         ("seat", json!({"seat": "floating"})),
-        ("seat", json!({"trial_seconds": DAY})),
+        ("trial_seconds", json!({"trial_seconds": DAY})),
         ("holder", json!({"holder": "user"})),
         ("borrow_days", json!({"borrow_days": 7})),
         ("free_after_seconds", json!({"free_after_seconds": 30 * DAY})),

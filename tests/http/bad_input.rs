@@ -156,6 +156,7 @@ impl Fixture {
             "ReturnRequest" => json!({"return_code": "return_0"}),
             "SetUpLink" => json!({"secret": "inv_0"}),
             "AssignmentRequest" => json!({"email": "a@b.example"}),
+            "NewAssignment" => json!({"email": "a@b.example", "mail": false}),
             "NewToken" => json!({
                 "name": "new", "scope": "member", "customer": "crm-1", "expires_at": "2999-01-01T00:00:00Z",
             }),
@@ -264,7 +265,7 @@ fn valid_for_moving_in(schema: &str) -> Option<Value> {
     Some(match schema {
         "ImportRequest" => json!({
             "file": "UmVmZXJlbmNl", "encoding": "windows-1252", "check": true, "ignore_unknown_columns": true,
-            "columns": [], "dates": "dmy", "plan": "pro", "sheet": "Licenses", "update": true,
+            "columns": [], "values": [], "dates": "dmy", "plan": "pro", "sheet": "Licenses", "update": true,
         }),
         "Extension" => json!({"expires_at": "2999-01-01T00:00:00Z", "by": "1y"}),
         "LicenseMove" => json!({"customer": "crm-1"}),

@@ -116,7 +116,10 @@ async fn inconsistent_terms_are_rejected_with_the_field() {
     let server = TestServer::start().await;
     let sold = server.sell(json!({})).await;
     let problem = server
-        .patch(&format!("/plans/{}", sold.plan), json!({"ttl_seconds": 60}))
+        .patch(
+            &format!("/plans/{}", sold.plan),
+            json!({"ttl_seconds": 60, "heartbeat_seconds": 60}),
+        )
         .await;
     let problem = problem.problem(400, "INVALID_REQUEST");
     assert_eq!(problem["errors"][0]["field"], "heartbeat_seconds");

@@ -79,7 +79,9 @@ async fn customers_and_licenses_are_sorted_as_requested() {
     assert_eq!(first["items"][0]["name"], "charlie");
     assert_eq!(
         first["items"][0]["holding"],
-        json!({"licenses": 1, "limit": 3, "in_use": 2})
+        json!({"licenses": 1, "limit": 3, "in_use": 2, "totals": [
+            {"kind": "floating", "unit": "seats", "used": 2, "limit": 3, "beyond": 0, "text": "2 of 3 seats"},
+        ]})
     );
     let (items, totals) = walk(&server, "/customers?sort=name&limit=2&search=a").await;
     assert_eq!(names(&items, "/name"), ["Alpha", "Bravo", "charlie", "delta"]);
@@ -374,7 +376,8 @@ async fn the_summary_agrees_with_what_happened() {
     assert_eq!(summary["products"][0]["in_use"], 2);
     assert_eq!(
         summary["refusals"],
-        json!({"total": 2, "counted": 0, "by_reason": {"seat_limit_reached": 2}})
+        json!({"total": 2, "counted": 0, "by_reason": {"seat_limit_reached": 2},
+            "most": [{"title": "Every seat was in use", "attempts": 2}]})
     );
     let ending = &summary["ending"];
     assert_eq!(

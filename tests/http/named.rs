@@ -283,7 +283,7 @@ async fn a_user_without_a_seat_gets_a_page_that_explains_how_to_get_one() {
     );
     assert!(!said.to_string().contains('@'), "{said}");
     assert!(
-        text(&said["next"][1]).contains("An unassigned seat was available"),
+        text(&said["next"][1]).contains("An unassigned seat is available"),
         "{said}"
     );
     let listed = world.server.get("/refusals?reason=seat_not_assigned").await.expect(200);

@@ -85,13 +85,17 @@ async fn it_is_refused_with_every_term_that_counts_running_copies() {
         both["offline_start"] = true.into();
         server.post("/plans", new("on", on.clone())).await.expect(201);
         server.post("/plans", new("other", terms.clone())).await.expect(201);
-        for refused in [
-            server.post("/plans", new("both", both.clone())).await,
-            server.patch(&format!("/plans/on{number}"), terms).await,
-            server.patch(&format!("/plans/other{number}"), on).await,
+        let other = terms.as_object().unwrap().keys().next().unwrap().clone();
+        for (refused, field) in [
+            (server.post("/plans", new("both", both.clone())).await, "offline_start"),
+            (server.patch(&format!("/plans/on{number}"), terms).await, &other),
+            (
+                server.patch(&format!("/plans/other{number}"), on).await,
+                "offline_start",
+            ),
         ] {
             let error = &refused.problem(400, "INVALID_REQUEST")["errors"][0];
-            assert_eq!(error["field"], "offline_start");
+            assert_eq!(error["field"], field);
             assert!(text(&error["problem"]).contains(named), "{error}");
         }
         both["offline_start"] = false.into();

@@ -151,11 +151,12 @@ fn owner<T>(files: &BTreeMap<Name, T>, passed_on: &BTreeMap<Name, Name>, item: &
 }
 
 /// The crates of the server by layer, the lowest first. A crate may depend only on lower layers.
-const SERVER_LAYERS: [&[&str]; 6] = [
+const SERVER_LAYERS: [&[&str]; 7] = [
     &["node", "analytics"],
     &["api"],
     &["licenses"],
-    &["notices", "reports"],
+    &["notices"],
+    &["reports"],
     &["people", "sites"],
     &["billing", "seats"],
 ];

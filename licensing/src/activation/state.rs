@@ -86,6 +86,15 @@ impl Activations {
         self.index.trials.range(ended).next().map(|(.., no)| *no)
     }
 
+    /// The number of a license's trials that end after this time.
+    pub(crate) fn running_trials(&self, license: LicenseId, at: At) -> usize {
+        let running = (
+            Bound::Excluded((license, at, LAST)),
+            Bound::Included((license, At::MAX, LAST)),
+        );
+        self.index.trials.range(running).count()
+    }
+
     pub(crate) const fn footprint(&self) -> &Footprint {
         &self.index.footprint
     }

@@ -116,6 +116,10 @@ features! {
     V4 MeasuredOnly "seats": "a floating plan can refuse fingerprints and instances from variables";
     V4 HardwareCandidates "seats": "a computer that has gained parts finds its activation without its permit";
     V4 AllAccounts "seats": "an activation for all accounts ends only with the key";
+    V4 ArchivedPlans "licenses": "archived plans";
+    V4 TrialConversions "licenses": "converted trials without an account are counted";
+    V4 SortedCursors "licenses": "a cursor of another order is refused";
+    V4 AssignmentNotices "selling and notices": "the mail and the webhooks for assigned seats";
     V4 EndsInSteps "limits": "`license end-sessions`; thousands of sessions end in steps, and a job takes its turn without a look at the whole queue";
     V4 CountedPermits "limits": "a customer's new key spends moves, and returned permits are counted";
     V4 CountedRevocations "limits": "a session that a customer ends counts as an offline app until its application knows";

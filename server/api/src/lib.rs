@@ -3,9 +3,11 @@
 //! A handler validates its request, turns secrets into keyed hashes, proposes a command, and converts the outcome into a
 //! response. It must never decide about seats. This crate has no routes.
 //!
-//! Reading order: [`Api`], [`http`] (requests and responses), [`auth`] (who may do what), [`index`] (long lists).
+//! Reading order: [`Api`], [`http`] (requests and responses), [`auth`] (who may do what), [`index`] (long lists),
+//! [`counting`] (what each kind of license counts).
 
 pub mod auth;
+pub mod counting;
 pub mod http;
 pub mod index;
 pub mod license_billing;
@@ -58,6 +60,7 @@ pub use http::code::Code;
 pub use http::problem::{FieldError, PROBLEM_JSON, Problem};
 pub use http::sort_key::folded;
 pub use http::time::Timestamp;
+pub use http::trace::refused_command;
 
 /// The base path of the API.
 pub const BASE: &str = "/api/v1";

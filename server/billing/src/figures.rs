@@ -2,9 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::tz::TimeZone;
 use licensing::id::LicenseId;
 use licensing::time::At;
 use serde::Serialize;
+use usher_api::time_zone;
 use usher_node::documents::Stored;
 use utoipa::ToSchema;
 
@@ -50,16 +52,36 @@ pub struct OneTimeFigures {
     revenue: Vec<Money>,
     /// The same for the payments of the last 30 days.
     revenue_30_days: Vec<Money>,
+    /// The number of those payments.
+    orders_30_days: usize,
+    /// The last twelve calendar months in UTC, the oldest first.
+    months: Vec<SalesMonth>,
 }
 
-/// All trial licenses so far.
+/// The one-time payments of a month that were not returned.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct SalesMonth {
+    /// Such as `2027-03`.
+    month: String,
+    orders: usize,
+    /// With taxes.
+    revenue: Vec<Money>,
+}
+
+/// The number of a month, counted from the year 0.
+fn month_of(at: At) -> i32 {
+    let day = time_zone::day(at, &TimeZone::UTC);
+    i32::from(day.year()) * 12 + i32::from(day.month()) - 1
+}
+
+/// All trials so far: the trial licenses of customers, and the computers that trials without an account remember.
 #[derive(Default, Serialize, ToSchema)]
 pub(crate) struct TrialFigures {
-    started: u64,
-    /// Neither expired nor converted.
-    running: u64,
-    /// The customer has paid for the product, with this license or another.
-    converted: u64,
+    pub(crate) started: u64,
+    /// Those that have not ended, without the licenses of customers who have paid.
+    pub(crate) running: u64,
+    /// The customer has paid for the product, or the computer has used a new license that is not free.
+    pub(crate) converted: u64,
 }
 
 /// What was sold at a time.
@@ -101,14 +123,26 @@ impl Sales {
         let purchases = valid().filter(|receipt| receipt.buys == Buys::License);
         let licenses: BTreeSet<_> = purchases.filter_map(|receipt| receipt.license).collect();
         let counted = valid().filter(|receipt| receipt.license.is_some_and(|id| licenses.contains(&id)));
-        let recent = self
-            .receipts()
-            .filter(|receipt| self.at.since(receipt.paid_at) < days(30));
+        let kept = |is_counted: &dyn Fn(At) -> bool| -> Vec<_> {
+            let receipts = self.receipts().filter(|receipt| is_counted(receipt.paid_at));
+            receipts.filter_map(|receipt| receipt.kept.clone()).collect()
+        };
+        let recent = kept(&|paid_at| self.at.since(paid_at) < days(30));
+        let month = |month: i32| {
+            let amounts = kept(&|paid_at| month_of(paid_at) == month);
+            SalesMonth {
+                month: format!("{}-{:02}", month / 12, month % 12 + 1),
+                orders: amounts.len(),
+                revenue: totals(amounts.into_iter()),
+            }
+        };
         OneTimeFigures {
             licenses: licenses.len(),
             seats: counted.map(|receipt| u64::from(receipt.seats)).sum(),
             revenue: totals(self.receipts().filter_map(|receipt| receipt.kept.clone())),
-            revenue_30_days: totals(recent.filter_map(|receipt| receipt.kept.clone())),
+            orders_30_days: recent.len(),
+            revenue_30_days: totals(recent.into_iter()),
+            months: (month_of(self.at) - 11..=month_of(self.at)).map(month).collect(),
         }
     }
 

@@ -26,10 +26,12 @@ pub(crate) fn first(lookup: &LookupKey, ledger: &Ledger, license: LicenseId, pla
     ))
 }
 
-/// The key of a license; `None` if it was rotated, or if billing did not create the license.
+/// The key of a trial, or of a license that billing has created and whose key was not rotated.
 pub fn current(lookup: &LookupKey, ledger: &Ledger, license: LicenseId) -> Option<LicenseKey> {
     let license = ledger.license(license)?;
-    first(lookup, ledger, license.id, license.plan).filter(|key| lookup.license_key(key.reveal()) == license.key)
+    let sold =
+        first(lookup, ledger, license.id, license.plan).filter(|key| lookup.license_key(key.reveal()) == license.key);
+    sold.or_else(|| usher_licenses::catalogue::trial_key::current(lookup, ledger, license.id))
 }
 
 /// A license with its derived key, the seats of its plan, and no end. The plan must exist.

@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use licensing::catalogue::CreateCustomer;
 use licensing::command::{Command, Proposal};
-use licensing::id::CustomerId;
+use licensing::id::{CustomerId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use raft::Cluster;
 use raft::seams::Entropy;
 use serde::de::Error;
+use usher_api::counting::LicenseKind;
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::http_client::Outgoing;
 use usher_node::keyed_hash::LookupKey;
@@ -150,11 +151,35 @@ impl Billing {
                 Step::Done(record) => return Ok(Some(*record)),
                 Step::Overtaken => return Ok(None),
             };
+            let created = transaction.new_license();
             match self.commit(*transaction).await {
                 Err(CommitError::Rejected(Rejection::DocumentChanged | Rejection::VersionConflict { .. })) => {
                     return Ok(None);
                 }
                 other => other?,
+            }
+            if let Some(license) = created {
+                self.seat_buyer(license).await;
+            }
+        }
+    }
+
+    /// Assigns a seat of a new license to its buyer, if the seats are named and the team has nobody else. If this fails, the
+    /// buyer assigns it, as the key mail says.
+    pub(crate) async fn seat_buyer(&self, license: LicenseId) {
+        let buyer = |ledger: &Ledger| {
+            let row = ledger.license(license)?;
+            let mut people = ledger
+                .people_of(row.customer)
+                .filter(|person| person.disabled_at.is_none());
+            let only = people.next().filter(|_| people.next().is_none())?;
+            (LicenseKind::of_seats(ledger, row.plan) == LicenseKind::Named).then(|| Arc::clone(&only.email))
+        };
+        if let Some(email) = self.cluster.ledger(buyer) {
+            let holder = self.lookup.address_holder(license, &email);
+            let assign = Proposal::by_system(Command::AssignSeat { license, holder, email });
+            if let Err(error) = self.cluster.propose(assign).await {
+                tracing::info!(%error, %license, "could not assign a seat to the buyer");
             }
         }
     }

@@ -8,11 +8,12 @@ use std::collections::BTreeMap;
 
 use licensing::command::{Command, Proposal, Request};
 use licensing::document::{self, AuditNote, Collection, DocumentKey, DocumentWrite, LicenseChange, WriteDocuments};
-use licensing::id::{DocumentId, RequestId, Seq};
+use licensing::id::{DocumentId, LicenseId, RequestId, Seq};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::time::Span;
 use licensing::version::Feature;
+use licensing::write::Write;
 use raft::seams::Entropy;
 use raft::{Cluster, ProposeError};
 use serde::Serialize;
@@ -201,6 +202,20 @@ impl Transaction {
     pub fn license(&mut self, change: LicenseChange) -> &mut Self {
         self.changes.license = Some(change);
         self
+    }
+
+    /// The license that it creates.
+    pub fn new_license(&self) -> Option<LicenseId> {
+        let write = match self.changes.license.as_ref()? {
+            LicenseChange::Create(new) => return Some(new.id),
+            LicenseChange::Update(_) | LicenseChange::Act { .. } => return None,
+            LicenseChange::Set(set) => &set.license,
+            LicenseChange::Put(put) => &put.license,
+        };
+        match write {
+            Write::Create(new) => Some(new.id),
+            Write::Update(_) => None,
+        }
     }
 
     /// Records the transaction in the audit log. Every change that a person or an API token makes needs this.

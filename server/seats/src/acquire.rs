@@ -22,6 +22,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::seat_text::UserToken;
 use usher_api::http::sharing_refusals::for_released_client;
+use usher_licenses::licenses::conversions::Conversion;
 use usher_licenses::refusal_link::explanation_url;
 use utoipa::ToSchema;
 
@@ -194,6 +195,10 @@ async fn acquire(
         Some(known) => for_machine(api, error, license, known),
         None => error,
     };
+    let measured = headers
+        .hardware
+        .as_ref()
+        .map(|reported| reported.parts(&request.hardware_id));
     let call = Call::new(api, license, user, (address, headers), request);
     let checks_key = api.cluster().ledger(|ledger| ledger.supports(Feature::KeyCheck));
     let proposal = call.proposal(
@@ -227,6 +232,9 @@ async fn acquire(
         if !checks_key {
             confirm_key(api, &key, license, &applied).await?;
         }
+        if let Some(parts) = &measured {
+            note_conversion(api, license, parts).await;
+        }
     }
     match (&applied.outcome, asked) {
         (Outcome::Granted(allowance), _) => {
@@ -237,18 +245,25 @@ async fn acquire(
         }
         (Outcome::Queued(place), _) => Ok(Answered::Queued(Queued::of(&call.session, *place))),
         (Outcome::Rejected(rejection), _) => {
-            // The explanation is made of sessions. A refused activation lists the machines instead.
-            let holder = api.cluster().ledger(|ledger| {
-                ledger
-                    .asker(&command)
-                    .filter(|_| ledger.activation_terms_of(license).is_none())
-            });
+            // The key of a trial is public, so its refusals are not recorded, and show no counts.
+            let asker = |ledger: &Ledger| ledger.asker(&command).filter(|_| !ledger.is_trial(license));
+            let holder = api.cluster().ledger(asker);
             let url = holder.and_then(|holder| explanation_url(api, license, holder, &applied, rejection));
             Err(marked(refused(api, rejection.clone(), |_| Some(license))).explanation_url(url))
         }
         (other, _) => Err(ApiError::internal(format!(
             "unexpected outcome of an acquire: {other:?}"
         ))),
+    }
+}
+
+/// Counts a trial as converted if its computer now uses a license. A figure must not fail an acquire.
+async fn note_conversion(api: &Api, license: LicenseId, parts: &Parts) {
+    let found = |ledger: &Ledger| Conversion::of(ledger, license, |trial| parts.hashed(api, trial));
+    if let Some(transaction) = api.cluster().ledger(found)
+        && let Err(error) = api.worker().commit(transaction).await
+    {
+        tracing::debug!(%error, "could not record a converted trial");
     }
 }
 

@@ -16,8 +16,8 @@ use usher_licenses::licenses::view::reason;
 use utoipa::ToSchema;
 
 use crate::acquire::license_of;
-use crate::refusal::portal_url;
 use crate::state::SeatsApi;
+use usher_notices::mail::portal_url;
 
 /// A key to check.
 #[derive(Deserialize, ToSchema)]

@@ -11,6 +11,7 @@ use trust::{
     verify_grant,
 };
 use usher_api::http::counts::CountsBody;
+use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Edit;
 use usher_api::http::time::{Timestamp, end};
 use usher_licenses::catalogue::entitlements::{EntitlementsBody, check_reserved};
@@ -79,7 +80,8 @@ impl Line {
             ..PlanSettings::default()
         };
         let settings = self.fields().settings(&self.units(), &before);
-        let settings = settings.map_err(|error| anyhow::anyhow!("{product}:{plan}: {}", error.problem("").detail))?;
+        let settings = settings
+            .map_err(|error| anyhow::anyhow!("{product}:{plan}: {}", ApiError::from(error).problem("").detail))?;
         let terms = self.fields().new_terms(&settings);
         let granted = GrantedTerms {
             id,

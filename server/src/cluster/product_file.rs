@@ -11,6 +11,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
 use usher_licenses::catalogue::products::named;
+use usher_licenses::catalogue::trial_key;
 use usher_node::pem;
 use usher_notices::mail::public_url;
 use utoipa::ToSchema;
@@ -26,6 +27,9 @@ pub(crate) struct ProductFile {
     urls: Vec<String>,
     /// The application reads `PREFIX_USHER_URL` instead of `USHER_URL`, and so on.
     variable_prefix: String,
+    /// The key of the product's newest trial that is not archived.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    trial_key: Option<String>,
     root: RootKeys,
     /// The cluster's CA in PEM, if the API uses TLS. Applications trust it beside the system's. It has no line breaks,
     /// so that the file has no backslash and can be pasted into source code.
@@ -33,7 +37,7 @@ pub(crate) struct ProductFile {
     ca: Option<String>,
 }
 
-/// Get a product's file, which every SDK takes as the option `product_file`. Add `trial_key` if the product has a trial.
+/// Get a product's file, which every SDK takes as the option `product_file`.
 #[utoipa::path(
     get, path = "/products/{id}/file", tag = "catalogue", security(("api_token" = [])),
     params(("id" = String, Path, description = "The product's id or code.")),
@@ -48,11 +52,15 @@ pub(crate) async fn get_product_file(
     let id = named(&api, &text).await?;
     let read = |ledger: &Ledger| Some((ledger.product(id)?.clone(), urls(ledger)));
     let (product, urls) = api.cluster().ledger(read).ok_or_else(|| not_found(Kind::Product))?;
+    let trial = api
+        .cluster()
+        .ledger(|ledger| trial_key::of_product(api.lookup(), ledger, id));
     let config = api.config();
     Ok(Resource::plain(ProductFile {
         product: product.code.to_string(),
         urls,
         variable_prefix: product.key_prefix.to_string(),
+        trial_key: trial.map(|key| key.reveal().to_owned()),
         root: RootKeys::of(&api)?,
         ca: config
             .tls

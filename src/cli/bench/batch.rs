@@ -6,7 +6,7 @@ use clap::Args;
 use serde_json::json;
 use usher_bench::{Batch as Beating, Machine};
 
-use super::sessions::acquiring;
+use super::sessions::{acquiring, check_acquired};
 use super::tables;
 use super::target::{Target, Token, with_machine};
 use crate::cli::output::{Output, remark};
@@ -78,6 +78,6 @@ impl Batch {
             let reports = std::slice::from_ref(&report);
             tables::calls(*page, reports) + &tables::used(*page, reports) + &format!("{beats:.0} heartbeats/s\n")
         })?;
-        Ok(())
+        check_acquired(held as u64, self.sessions)
     }
 }

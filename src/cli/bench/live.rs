@@ -6,6 +6,7 @@ use clap::Args;
 use serde_json::json;
 use usher_bench::{Document, Live as Watching, Machine};
 
+use super::sessions::check_acquired;
 use super::tables;
 use super::target::{Page, Target, Token, with_machine};
 use crate::cli::output::{Cell, Output, Style, remark};
@@ -124,10 +125,7 @@ impl Live {
                     ("sessions lost", bad(live.lost)),
                 ])
         })?;
-        if live.sessions < self.sessions {
-            remark("Some sessions could not be acquired. The license may have too few seats.");
-            return Err(Failure::Code(1));
-        }
+        check_acquired(live.sessions, self.sessions)?;
         if live.lost > 0 { Err(Failure::Code(1)) } else { Ok(()) }
     }
 

@@ -104,17 +104,15 @@ impl Seats {
                 + &tables::used(*page, &reports)
                 + &gaps
         })?;
-        if self.mix != Mix::Refused
-            && reports
-                .iter()
-                .any(|report| report.errors.contains_key("SEAT_LIMIT_REACHED"))
-        {
+        let has = |code: &str| reports.iter().any(|report| report.errors.contains_key(code));
+        if self.mix != Mix::Refused && has("SEAT_LIMIT_REACHED") {
             remark("The license has too few seats for this many clients. To measure refusals, use `--mix refused`.");
-        }
-        if reports.iter().any(|report| report.errors.contains_key("RATE_LIMITED")) {
+        } else if has("RATE_LIMITED") {
             remark("The license has used up its budget of sessions. Give it more seats; see `usher cluster limits`.");
+        } else {
+            return Ok(());
         }
-        Ok(())
+        Err(Failure::Code(1))
     }
 
     async fn closed(&self, clients: u32, used: Option<Used>) -> Result<Report, Failure> {

@@ -10,7 +10,7 @@ use usher_node::private_files;
 
 use super::tables;
 use super::target::{Target, with_machine};
-use crate::cli::output::Output;
+use crate::cli::output::{Output, remark};
 use crate::cli::{Answered, Failure, parse};
 
 /// Acquire many sessions with different holders and leave them live
@@ -59,8 +59,19 @@ impl Sessions {
                 + &tables::used(*page, reports)
                 + &format!("{} sessions are live.\n", sessions.len())
         })?;
-        Ok(())
+        check_acquired(sessions.len() as u64, self.count)
     }
+}
+
+/// Fails a measurement that has fewer sessions than it was to have.
+pub(super) fn check_acquired(acquired: u64, wanted: u64) -> Answered {
+    if acquired < wanted {
+        remark(&format!(
+            "Only {acquired} of {wanted} sessions were acquired. The license may have too few seats."
+        ));
+        return Err(Failure::Code(1));
+    }
+    Ok(())
 }
 
 /// Acquires this many sessions.

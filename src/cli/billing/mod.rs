@@ -19,6 +19,7 @@ use super::connection::Connection;
 use super::offer::joined;
 use super::output::{Cell, Output};
 use super::resource::{Column, Kind, Paging, cell, minute, number, require_change, set, text};
+use super::seat_kind::seats_text;
 use super::secret::{Secret, as_given};
 use super::{Answered, Failure, parse};
 use crate::client::{Call, Client};
@@ -273,7 +274,7 @@ const FIGURES: Kind = Kind {
         ("per month", |item| sums(&item["monthly_revenue"])),
         ("at risk", |item| cell(item, "/at_risk_total")),
         ("one-time licenses", |item| cell(item, "/one_time/licenses")),
-        ("one-time seats", |item| cell(item, "/one_time/seats")),
+        ("one-time seats", |item| Cell::new(seats_text(item, "/one_time/seats"))),
         ("one-time revenue", |item| sums(&item["one_time"]["revenue"])),
         ("in 30 days", |item| sums(&item["one_time"]["revenue_30_days"])),
         ("payment alerts", |item| {

@@ -157,7 +157,8 @@ fn introduced(page: Page, demo: &Running, detached: bool) -> String {
     } else {
         String::new()
     };
+    let place = if detached { "To connect" } else { "In another terminal" };
     format!(
-        "\n{nodes}\n{secrets}\nIn another terminal:\n\n  export USHER_URL={urls}\n  export USHER_TOKEN={token}\n  usher status\n{after}"
+        "\n{nodes}\n{secrets}\n{place}:\n\n  export USHER_URL={urls}\n  export USHER_TOKEN={token}\n  usher status\n{after}"
     )
 }

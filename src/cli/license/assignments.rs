@@ -7,7 +7,7 @@ use super::Which;
 use crate::cli::Answered;
 use crate::cli::export::{self, Exportable};
 use crate::cli::output::{Cell, Output, remark};
-use crate::cli::resource::{Kind, cell, minute, number, text};
+use crate::cli::resource::{Kind, cell, minute, number, set, text};
 use crate::client::{Call, Client};
 
 /// How assigned seats are shown.
@@ -93,9 +93,20 @@ pub(super) struct WithAddress {
     email: String,
 }
 
+#[derive(Debug, Args)]
+pub(super) struct Assign {
+    #[command(flatten)]
+    pub(super) seat: WithAddress,
+
+    /// Also mail the person how to start
+    #[arg(long)]
+    pub(super) mail: bool,
+}
+
 impl WithAddress {
-    pub(super) async fn assign(self, client: &Client, output: Output) -> Answered {
-        let body = json!({"email": self.email});
+    pub(super) async fn assign(self, client: &Client, output: Output, mail: bool) -> Answered {
+        let mut body = json!({"email": self.email});
+        set(&mut body, "mail", mail.then_some(true));
         let item = client.call(Call::post(&self.which.path("assign"), &body)).await?;
         KIND.show(output, &item)?;
         // The seat is already assigned, even if the license cannot be read.

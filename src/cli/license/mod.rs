@@ -174,7 +174,7 @@ Example:
 Assignments take effect if the license's plan counts named users; to change that, run
 `usher plan update PLAN --holder named-user`. Nobody else can then use a seat. The person gets
 their seat with a token that proves their e-mail address, such as one from `usher login`.")]
-    Assign(assignments::WithAddress),
+    Assign(assignments::Assign),
     /// Show the usage, refusals, the effect of more seats, and when the seats will run out
     #[command(after_help = "\
 Examples:
@@ -330,7 +330,7 @@ impl Verb {
             Self::Update(update) => &mut update.which,
             Self::Suspend(verb) | Self::Revoke(verb) => &mut verb.which,
             Self::Assignments(list) => &mut list.which,
-            Self::Assign(verb) | Self::Unassign(verb) => &mut verb.which,
+            Self::Assign(assignments::Assign { seat: verb, .. }) | Self::Unassign(verb) => &mut verb.which,
             Self::Usage(usage) => &mut usage.which,
             Self::Chargeback(chargeback) => &mut chargeback.which,
         })
@@ -374,7 +374,7 @@ impl Noun {
             Verb::Activation(verb) => return verb.run(&client, output).await,
             Verb::Usage(usage) => return usage.run(&client, output).await,
             Verb::Chargeback(chargeback) => return chargeback.run(&client, output).await,
-            Verb::Assign(address) => return address.assign(&client, output).await,
+            Verb::Assign(verb) => return verb.seat.assign(&client, output, verb.mail).await,
             Verb::Unassign(address) => return address.unassign(&client, output).await,
             Verb::Create(create) => return show_key(&client, output, create.mail_key, create.send(&client)).await,
             Verb::RotateKey(rotate) => {

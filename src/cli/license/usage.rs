@@ -9,7 +9,7 @@ use crate::cli::Answered;
 use crate::cli::failure::Failure;
 use crate::cli::output::{Cell, Output};
 use crate::cli::resource::{cell, minute, text};
-use crate::cli::seat_kind::has_activations;
+use crate::cli::seat_kind::{has_activations, seats_text};
 use crate::client::{Call, CallError, Client};
 
 const DAY_MS: u64 = 86_400_000;
@@ -48,7 +48,9 @@ impl Usage {
         let license = super::KIND.get(client, &self.which.license).await?;
         if has_activations(&license) {
             let answer = figure("activations", self.days, None).await.map_err(fewer_days)?;
-            return Ok(output.answer(&answer, |page| page.details(&activation_lines(&answer)))?);
+            return Ok(output.answer(&answer, |page| {
+                page.details(&activation_lines(&answer, license["trial"] == true))
+            })?);
         }
         let mut answer = json!({
             "idle": figure("idle", self.days, None).await.map_err(fewer_days)?,
@@ -72,7 +74,11 @@ impl Usage {
             Err(error) if error.code() != Some("NOT_FOUND") => return Err(fewer_days(error)),
             _ => {}
         }
-        let lines = lines(&answer);
+        let mut lines = lines(&answer, license["plan"]["holder"] == "named_user");
+        lines.insert(
+            1,
+            ("now".to_owned(), super::view::in_use(&license).as_text().to_owned()),
+        );
         Ok(output.answer(&answer, |page| {
             let lines: Vec<(&str, Cell)> = lines
                 .iter()
@@ -83,16 +89,22 @@ impl Usage {
     }
 }
 
-fn activation_lines(answer: &Value) -> [(&'static str, Cell); 4] {
+fn activation_lines(answer: &Value, is_trial: bool) -> Vec<(&'static str, Cell)> {
     let days = answer["days"].as_array().map_or(&[][..], Vec::as_slice);
     let counts = |member: &'static str| days.iter().filter_map(move |day| day[member].as_u64());
-    [
-        ("activated computers", counts("in_use").next_back()),
-        ("most in the period", counts("in_use").max()),
-        ("activations", Some(counts("activated").sum())),
-        ("deactivations", Some(counts("deactivated").sum())),
-    ]
-    .map(|(name, count)| (name, Cell::new(count.unwrap_or(0).to_string())))
+    let started = Some(counts("activated").sum());
+    let lines = if is_trial {
+        vec![("trials started", started), ("converted", answer["converted"].as_u64())]
+    } else {
+        vec![
+            ("activated computers", counts("in_use").next_back()),
+            ("most in the period", counts("in_use").max()),
+            ("activations", started),
+            ("deactivations", Some(counts("deactivated").sum())),
+        ]
+    };
+    let line = |(name, count): (_, Option<u64>)| (name, Cell::new(count.unwrap_or(0).to_string()));
+    lines.into_iter().map(line).collect()
 }
 
 /// The error code for a period with too many records.
@@ -114,8 +126,10 @@ fn or_problem(figure: Result<Value, CallError>) -> Result<Value, CallError> {
     }
 }
 
-/// The lines for people.
-fn lines(answer: &Value) -> Vec<(String, String)> {
+/// The lines for people. The number of seats is judged only if it limits the sessions: not if it is unlimited or assigned.
+fn lines(answer: &Value, is_named: bool) -> Vec<(String, String)> {
+    let seats = seats_text(answer, "/idle/capacity");
+    let is_judged = !is_named && seats != "unlimited";
     let time = |pointer: &str| minute(answer, pointer).as_text().to_owned();
     let line = |name: &str, text: String| (name.to_owned(), text);
     let mut lines = vec![
@@ -123,13 +137,16 @@ fn lines(answer: &Value) -> Vec<(String, String)> {
         line("from", time("/idle/from")),
         line("to", time("/idle/to")),
         line("data", on_record(answer)),
-        line("seats", text(answer, "/idle/capacity")),
-        line("in use", in_use(&answer["idle"])),
-        line("refusals", refusals(answer)),
+        line("seats", seats),
+        line("in use", in_use(&answer["idle"], is_judged)),
+        line("refusals", refusals(answer, is_judged)),
     ];
     if let Some(counted @ 1..) = answer["peaks"]["refusals_counted"].as_u64() {
         let text = format!("{counted} more attempts, beyond the license's budget of recorded refusals");
         lines.push(line("only counted", text));
+    }
+    if !is_judged {
+        return [lines, usage_of_units::lines(answer)].concat();
     }
     if answer["what_if"]["problem"].is_object() {
         let reason = "too many records; use a smaller --seats or --days";
@@ -153,25 +170,26 @@ fn on_record(answer: &Value) -> String {
     }
 }
 
-fn in_use(idle: &Value) -> String {
+fn in_use(idle: &Value, is_judged: bool) -> String {
     let (Some(mean), Some(full)) = (idle["mean"].as_f64(), idle["full_share"].as_f64()) else {
         return "no data for this period".to_owned();
     };
+    let full = is_judged.then(|| format!("; every seat {:.1} % of the time", full * 100.0));
     format!(
-        "at most {}, 95 % of the time at most {}, {mean:.1} on average; every seat {:.1} % of the time",
+        "at most {}, 95 % of the time at most {}, {mean:.1} on average{}",
         text(idle, "/max"),
         text(idle, "/p95"),
-        full * 100.0
+        full.unwrap_or_default()
     )
 }
 
-fn refusals(answer: &Value) -> String {
+fn refusals(answer: &Value, is_judged: bool) -> String {
     if answer["idle"]["mean"].is_null() {
         return String::new();
     }
     let hours = answer["peaks"]["items"].as_array().into_iter().flatten();
     let all: u64 = hours.filter_map(|hour| hour["refusals"].as_u64()).sum();
-    match (all, answer["what_if"]["refusals"].as_u64()) {
+    match (all, answer["what_if"]["refusals"].as_u64().filter(|_| is_judged)) {
         (0, _) => "none".to_owned(),
         (all, None) => all.to_string(),
         (all, Some(want)) if all == want => format!("{all}, because no seat was free"),
@@ -216,7 +234,7 @@ mod tests {
     use super::*;
 
     fn text(answer: &Value) -> String {
-        let lines = lines(answer);
+        let lines = lines(answer, false);
         let lines: Vec<String> = lines
             .iter()
             .filter(|(_, text)| !text.is_empty())

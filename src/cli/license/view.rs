@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::{billing, temporary};
 use crate::cli::output::{Cell, Style};
 use crate::cli::resource::{Kind, cell, end, entitlements, minute, span, state, text};
-use crate::cli::seat_kind::{has_activations, seats_text};
+use crate::cli::seat_kind::{of_sessions, seats_text};
 use crate::cli::unit_flags::counts;
 
 pub(super) const KIND: Kind = Kind {
@@ -15,7 +15,7 @@ pub(super) const KIND: Kind = Kind {
         ("KEY", |item| Cell::new(format!("…{}", text(item, "/key_hint")))),
         ("CUSTOMER", |item| cell(item, "/customer/name")),
         ("PLAN", |item| Cell::new(plan(item))),
-        ("SEATS", |item| Cell::number(seats(item))),
+        ("IN USE", in_use),
         ("EXPIRES", expiry),
         ("STATUS", billing::status),
     ],
@@ -33,18 +33,17 @@ pub(super) const KIND: Kind = Kind {
         ("customer", |item| cell(item, "/customer/name")),
         ("customer id", |item| cell(item, "/customer/id")),
         ("plan", |item| Cell::new(plan(item))),
-        ("seat", kind),
-        ("seats in use", |item| Cell::new(seats(item))),
+        ("kind", kind),
+        ("in use", in_use),
         ("extra seats", |item| cell(item, "/seats/extra/seats")),
         ("extra seats end", |item| minute(item, "/seats/extra/until")),
         ("seats assigned", assigned),
         ("units", |item| counts(&item["units"])),
-        ("waiting", |item| cell(item, "/waiting")),
         ("rules", |item| cell(item, "/rules")),
-        ("sessions", |item| cell(item, "/seats/sessions")),
-        ("offline apps", |item| match item["seats"].get("ended_permits") {
-            Some(_) => cell(item, "/seats/ended_permits"),
-            None => cell(item, "/seats/ghosts"),
+        ("sessions", |item| of_sessions(item, cell(item, "/seats/sessions"))),
+        ("offline apps", |item| of_sessions(item, cell(item, "/seats/ghosts"))),
+        ("deactivated, may still run", |item| {
+            nonzero(item, "/seats/ended_permits")
         }),
         ("starts", |item| minute(item, "/starts_at")),
         ("expires", expiry),
@@ -58,13 +57,19 @@ pub(super) const KIND: Kind = Kind {
     none: "No licenses found; `usher license create` creates one.",
 };
 
-/// Shown if the plan counts named users, or if seats are assigned.
+fn nonzero(item: &Value, pointer: &str) -> Cell {
+    Cell::new(
+        Some(text(item, pointer))
+            .filter(|number| number != "0")
+            .unwrap_or_default(),
+    )
+}
+
+/// Shown unless assignments are what the license counts.
 fn assigned(item: &Value) -> Cell {
-    let assigned = text(item, "/seats/assigned");
-    if text(item, "/plan/holder") == "named_user" || assigned != "0" {
-        Cell::new(assigned)
-    } else {
-        Cell::new("")
+    match item["count"]["unit"].as_str() {
+        Some("named seats") => Cell::new(""),
+        _ => nonzero(item, "/seats/assigned"),
     }
 }
 
@@ -72,17 +77,25 @@ pub(super) fn plan(item: &Value) -> String {
     format!("{}:{}", text(item, "/product/code"), text(item, "/plan/code"))
 }
 
-fn seats(item: &Value) -> String {
-    format!("{}/{}", text(item, "/seats/in_use"), seats_text(item, "/seats/limit"))
+/// Such as `56 of 64 cores, 1 waiting`. Earlier releases have only the seats.
+pub(super) fn in_use(item: &Value) -> Cell {
+    let seats = || {
+        format!(
+            "{} of {}",
+            text(item, "/seats/in_use"),
+            seats_text(item, "/seats/limit")
+        )
+    };
+    let count = item["count"]["text"].as_str().map_or_else(seats, str::to_owned);
+    let waiting = item["waiting"].as_u64().map(|waiting| format!(", {waiting} waiting"));
+    Cell::new(count + &waiting.unwrap_or_default())
 }
 
-/// Shown unless the seats are floating.
 fn kind(item: &Value) -> Cell {
-    Cell::new(match (has_activations(item), item["trial"] == true) {
-        (true, true) => "trial; the key can ship in your application",
-        (true, false) => "activation",
-        (false, _) => "",
-    })
+    match item["trial"].as_bool() {
+        Some(true) => Cell::new("trial; the key can ship in your application"),
+        _ => cell(item, "/kind"),
+    }
 }
 
 fn expiry(item: &Value) -> Cell {

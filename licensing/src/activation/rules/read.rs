@@ -1,5 +1,7 @@
 //! Reading activations.
 
+use std::ops::Bound;
+
 use crate::activation::{Activation, ActivationTerms, Hardware, Mover, Moves, Turnover};
 use crate::actor::Actor;
 use crate::catalogue::License;
@@ -48,6 +50,17 @@ impl Ledger {
         after: Option<ActivationNo>,
     ) -> impl DoubleEndedIterator<Item = &Activation> {
         self.activations.of(license, after)
+    }
+
+    /// The activations of all licenses after `after`, by license.
+    pub fn activations(&self, after: Option<(LicenseId, ActivationNo)>) -> impl Iterator<Item = &Activation> {
+        let first = after.map_or(Bound::Unbounded, Bound::Excluded);
+        self.activations.rows.range((first, Bound::Unbounded))
+    }
+
+    /// The number of a license's computers whose trial has not ended.
+    pub fn running_trials(&self, license: LicenseId) -> u32 {
+        u32::try_from(self.activations.running_trials(license, self.meta.at)).unwrap_or(u32::MAX)
     }
 
     /// The number of activations of all licenses, including trials.

@@ -90,10 +90,10 @@ pub fn wrong_product(product: &str) -> ApiError {
 }
 
 /// Every seat of a license is activated. `portal` is the page with its computers.
-pub fn all_activated(limit: u32, in_use: u32, retry_after: Span, portal: Option<&str>) -> ApiError {
+pub(super) fn all_activated(limit: u32, in_use: u32, retry_after: Span, portal: Option<&str>) -> ApiError {
     let place = portal.map_or_else(String::new, |url| format!(" at {url}"));
     let detail = format!(
-        "This license is for {} and is activated on {in_use}. Deactivate one{place}, or get more seats.",
+        "This license is for {} and is activated on {in_use}. Deactivate one{place}, or get more computers.",
         count(limit, "computer")
     );
     ApiError::new(Code::SeatLimitReached, detail)
@@ -102,7 +102,7 @@ pub fn all_activated(limit: u32, in_use: u32, retry_after: Span, portal: Option<
 }
 
 /// A trial has no room for another machine. Its key is public, so the answer has no counts.
-pub fn trials_are_full(retry_after: Span) -> ApiError {
+pub(super) fn trials_are_full(retry_after: Span) -> ApiError {
     let detail = "No new trial can be started at the moment. Try again later, or ask the vendor.";
     ApiError::new(Code::SeatLimitReached, detail).retry_after(retry_after)
 }

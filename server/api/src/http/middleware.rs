@@ -116,7 +116,10 @@ pub async fn observed<F: Future<Output = Response>>(
     if call.is_some() && method == Method::GET {
         response = buffered::counted(api, (source, trace.by), response).await;
     }
-    let id = trace.request.map_or_else(|| api.0.call_ids.next(), |id| id.to_string());
+    let is_refused_acquire = call == Some("/licenses/acquire") && response.status().is_client_error();
+    let id = trace
+        .id(is_refused_acquire)
+        .map_or_else(|| api.0.call_ids.next(), |id| id.to_string());
     let mut response = match response.extensions().get::<ApiError>().cloned() {
         Some(error) => {
             log_problem(&id, &method, route, &error);

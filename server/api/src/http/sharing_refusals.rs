@@ -5,12 +5,13 @@ use licensing::sharing::Counter;
 use super::code::Code;
 use super::problem::ApiError;
 use super::rejection::count;
+use crate::counting::units;
 
 /// `16 cores`, or `1 seat`.
 fn so_many(number: u32, counter: &Counter) -> String {
     match counter {
         Counter::Seats => count(number, "seat"),
-        Counter::Unit(unit) => format!("{number} {unit}"),
+        Counter::Unit(unit) => units(number.into(), unit),
     }
 }
 

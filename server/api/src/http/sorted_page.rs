@@ -88,27 +88,29 @@ impl<'a, C: Column> Source<'a, C> {
     }
 }
 
-/// A page of the matching rows, in the requested order or else in id order.
+/// A page of the matching rows, sorted by a column or else by id.
 pub async fn list_by<R: Listed<Id: FromStr>, C: Column<Id = R::Id>, T>(
     api: &Api,
     source: Source<'_, C>,
     limit: Limit,
     cursor: Option<&str>,
-    sort: Option<(C, Order)>,
+    (column, order): (Option<C>, Order),
     matches: impl Fn(&Ledger, &R) -> bool,
     show: impl Fn(&Ledger, &R) -> Option<T>,
 ) -> Result<Answer<Page<T>>, ApiError> {
     let show = |ledger: &Ledger, row: &R| matches(ledger, row).then(|| show(ledger, row)).flatten();
-    let Some((column, order)) = sort else {
+    if column.is_none() && order == Order::Asc {
         return by_id(api, source, limit, cursor, show).await;
-    };
+    }
     let after = read_place_cursor(cursor)?;
-    let key = |ledger: &Ledger, row: &R| matches(ledger, row).then(|| column.key(ledger, row.id())).flatten();
-    let ids = match source {
-        Source::All => return sorted(api, limit, order, after, key, show).await,
-        Source::Among(ids) => ids,
-        Source::Candidates(index, rows) => index.into_ids(&rows),
-        Source::Matches(index, rows) => {
+    // Rows with equal keys are sorted by id.
+    let key_of = |ledger: &Ledger, row: &R| column.map_or(Some(SortKey::of(&[])), |by| by.key(ledger, row.id()));
+    let key = |ledger: &Ledger, row: &R| matches(ledger, row).then(|| key_of(ledger, row)).flatten();
+    let ids = match (source, column) {
+        (Source::All, _) => return sorted(api, limit, order, after, key, show).await,
+        (Source::Among(ids), _) => ids,
+        (Source::Candidates(index, rows), _) | (Source::Matches(index, rows), None) => index.into_ids(&rows),
+        (Source::Matches(index, rows), Some(column)) => {
             let found = index.first(&rows, (column, order), after, limit.get() + 1).await;
             return Ok(page(api, limit, found, rows.len(), |ledger, id| {
                 show(ledger, R::find(ledger, id)?)

@@ -28,7 +28,27 @@ tokio::task_local! {
     static CURRENT: Cell<Trace>;
 }
 
+/// Where the number of the command begins in the id of a refused acquire.
+const SEQ_FROM: usize = RequestId::BYTES - size_of::<u64>();
+
+/// The command that the id in the error of an acquire names. For any other id, no command has this number.
+pub fn refused_command(id: RequestId) -> Seq {
+    Seq::new(u64::from_be_bytes(std::array::from_fn(|at| {
+        id.as_bytes()[SEQ_FROM + at]
+    })))
+}
+
 impl Trace {
+    /// The id of the call. That of a refused acquire ends with the number of its command, by which support finds the
+    /// refusal: the audit log has no request ids.
+    pub(super) fn id(self, is_refused_acquire: bool) -> Option<RequestId> {
+        let mut bytes = *self.request?.as_bytes();
+        if let Some(seq) = self.seq.filter(|_| is_refused_acquire) {
+            bytes[SEQ_FROM..].copy_from_slice(&seq.get().to_be_bytes());
+        }
+        Some(RequestId::from_bytes(bytes))
+    }
+
     /// Runs a call, and returns its result with the trace that it noted.
     pub(super) async fn of<T>(call: impl Future<Output = T>) -> (T, Self) {
         let traced = async { (call.await, CURRENT.with(Cell::get)) };

@@ -127,7 +127,7 @@ pub(crate) struct ShownKey {
     key: String,
 }
 
-/// Show the key of a sold license again, until it is rotated; to members only if it is shared. The audit log records it.
+/// Show the key of a trial, or that of a sold license until it is rotated; to members only if it is shared. The audit log records it.
 #[utoipa::path(
     post, path = "/licenses/{id}/show-key", tag = "billing", security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),

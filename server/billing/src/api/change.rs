@@ -15,6 +15,7 @@ use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use usher_api::http::text::Handle;
+use usher_licenses::catalogue::archive::is_archived;
 use utoipa::ToSchema;
 
 use super::connection::conflict;
@@ -63,7 +64,8 @@ impl Target {
             let is_payable =
                 offer.kind == OfferKind::Invoice || (offer.kind == OfferKind::Subscription && !record.by_invoice);
             let from = ledger.license(record.license?)?.plan;
-            let fits = is_payable && can_move(ledger, from, offer.plan);
+            let is_open = offer.plan == from || !is_archived(ledger, offer.plan);
+            let fits = is_payable && is_open && can_move(ledger, from, offer.plan);
             Some((offer.plan, offer.price(id).filter(|_| fits)?.clone()))
         };
         let (plan, price) = match price.filter(|id| *id != present.1.id) {

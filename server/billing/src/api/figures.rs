@@ -8,10 +8,12 @@ use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::Query;
+use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use usher_api::http::time::{Timestamp, end};
-use usher_node::documents;
+use usher_licenses::licenses::conversions::Conversion;
+use usher_node::documents::{self, Stored};
 use utoipa::{IntoParams, ToSchema};
 
 use super::payments::{self, PaymentView};
@@ -61,6 +63,32 @@ fn trial_end(ledger: &Ledger, license: LicenseId) -> Option<At> {
     is_trial.then_some(ledger.license(license)?.expires_at.unwrap_or(At::MAX))
 }
 
+/// Adds the trials without an account.
+fn with_computers(api: &Api, at: At, mut trials: TrialFigures) -> TrialFigures {
+    let cluster = api.cluster();
+    for license in cluster.ledger(|ledger| ledger.trial_licenses().collect::<Vec<_>>()) {
+        let mut count = |ledger: &Ledger, after| {
+            let mut last = None;
+            for row in ledger.activations_of(license, after).take(ROWS_PER_LOCK) {
+                last = Some(row.no);
+                trials.started += u64::from(row.activated_at <= at);
+                trials.running += u64::from(row.activated_at <= at && row.trial_ends_at > Some(at));
+            }
+            last
+        };
+        let mut after = None;
+        while let Some(last) = cluster.ledger(|ledger| count(ledger, after)) {
+            after = Some(last);
+        }
+    }
+    for Stored { value, .. } in documents::each::<Conversion>(cluster, None) {
+        let source = cluster.ledger(|ledger| Some(Sale::of(ledger, value.license)?.value.source()));
+        let is_free = matches!(source, Some(LicenseSource::Free | LicenseSource::Trial));
+        trials.converted += u64::from(value.at <= at && !is_free);
+    }
+    trials
+}
+
 fn calculate(api: &Api, at: Option<Timestamp>) -> SalesFigures {
     let cluster = api.cluster();
     let now = cluster.ledger(Ledger::at);
@@ -81,7 +109,11 @@ fn calculate(api: &Api, at: Option<Timestamp>) -> SalesFigures {
         one_time: sales.one_time(),
         payment_alerts: alerts.take(AT_RISK_SHOWN).collect(),
         free_licenses: sales.free_licenses(),
-        trials: sales.trials(|license| cluster.ledger(|ledger| trial_end(ledger, license))),
+        trials: with_computers(
+            api,
+            at,
+            sales.trials(|license| cluster.ledger(|ledger| trial_end(ledger, license))),
+        ),
     }
 }
 

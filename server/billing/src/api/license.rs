@@ -21,11 +21,13 @@ use utoipa::ToSchema;
 
 use super::account::{note, note_step};
 use super::connection::conflict;
+use super::offers::OfferView;
 use super::one_time::{Extensible, UpdatesRenewal};
 use super::payments::{self, PaymentView};
 use super::state::BillingApi;
 use super::subscriptions::Subscription;
 use crate::key;
+use crate::offer::{Offer, OfferKind};
 use crate::one_time::payment::Payment;
 use crate::record::{LicenseSource, Record, Sale};
 use crate::stripe::client::{Form, Stripe, StripeError};
@@ -47,6 +49,8 @@ pub(crate) struct LicenseBilling {
     can_cancel: bool,
     /// Whether a new purchase can continue this license.
     can_buy: bool,
+    /// The offer of its plan, also if that is archived. `null` if there is none.
+    offer: Option<OfferView>,
     /// Its one-time payments, newest first.
     payments: Vec<PaymentView>,
     /// Whether more seats can be bought with a one-time payment.
@@ -89,6 +93,8 @@ impl LicenseBilling {
                 Extensible::of(ledger, license),
                 payments::of_license(ledger, caller, license),
             );
+            let offer = ledger.license(license).map(|license| Offer::of(ledger, license.plan));
+            let offer = offer.filter(|offer| offer.kind != OfferKind::NotForSale);
             Self {
                 source: Sale::of(ledger, license).map_or(LicenseSource::Manual, |sale| sale.value.source()),
                 history: history.collect(),
@@ -98,6 +104,7 @@ impl LicenseBilling {
                     .as_ref()
                     .is_some_and(|record| !record.is_final() && record.cancel_at.is_none()),
                 can_buy: can_buy(ledger, license),
+                offer: offer.and_then(|offer| OfferView::of(ledger, offer)),
                 payments: payments
                     .into_iter()
                     .map(|payment| PaymentView::of(ledger, payment))

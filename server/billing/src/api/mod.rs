@@ -17,6 +17,7 @@ mod payments;
 mod prices;
 mod purchase_body;
 mod purchases;
+mod search;
 mod settings;
 pub mod state;
 mod subscriptions;
@@ -48,6 +49,7 @@ pub fn routes() -> OpenApiRouter<BillingApi> {
         .routes(routes!(account::open_billing_portal))
         .routes(routes!(subscriptions::list_subscriptions))
         .routes(routes!(payments::list_payments))
+        .routes(routes!(search::find_sale))
         .routes(routes!(figures::get_sales_figures))
         .routes(routes!(license::get_license_billing))
         .routes(routes!(activation::get_license_activation))

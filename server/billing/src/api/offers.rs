@@ -8,6 +8,8 @@ use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::counting::LicenseKind;
+use usher_api::http::counts::CountsBody;
 use usher_api::http::extract::{InPath, Json, Query};
 use usher_api::http::id::{Id, PlanId, ProductId};
 use usher_api::http::page::Page;
@@ -15,6 +17,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
 use usher_api::http::text::{Handle, Name};
+use usher_licenses::catalogue::archive::is_archived;
 use usher_licenses::catalogue::plans::named;
 use usher_licenses::catalogue::seat_kind::SeatKind;
 use usher_node::documents::{self, Transaction};
@@ -47,6 +50,12 @@ pub(crate) struct OfferView {
     kind: OfferKind,
     prices: Vec<Price>,
     seat: SeatKind,
+    /// The kind of its licenses.
+    license_kind: LicenseKind,
+    /// The amounts of the plan's units.
+    units: CountsBody,
+    /// How long the product can be tried without an account; `null` if it has no such trial.
+    trial_seconds: Option<u64>,
     /// The seats of a free or trial license, and those that a one-time price buys.
     seats: u32,
     seats_min: u32,
@@ -67,10 +76,16 @@ pub(crate) struct OfferView {
 }
 
 impl OfferView {
-    fn of(ledger: &Ledger, offer: Offer) -> Option<Self> {
+    pub(super) fn of(ledger: &Ledger, offer: Offer) -> Option<Self> {
         let plan = ledger.plan(offer.plan)?;
         let product = ledger.product(plan.product)?;
         let stripe = Settings::of(ledger);
+        let units = ledger.unit_terms(plan.id).into_iter().flat_map(|terms| &terms.units);
+        let plans = ledger.plans(None).filter(|other| other.product == product.id);
+        let trials = plans.filter_map(|other| {
+            let trial = ledger.activation_terms(other.id)?.trial?;
+            (!is_archived(ledger, other.id)).then_some((other.created_at, trial))
+        });
         Some(Self {
             test_mode: !offer.prices.is_empty() && stripe.api_key.is_some() && !stripe.live,
             plan_id: Id(plan.id),
@@ -82,6 +97,11 @@ impl OfferView {
             kind: offer.kind,
             prices: offer.prices,
             seat: SeatKind::of(ledger, plan.id),
+            license_kind: LicenseKind::of(ledger, plan.id),
+            units: CountsBody(units.map(|(name, unit)| (name.clone(), unit.amount)).collect()),
+            trial_seconds: trials
+                .max_by_key(|(created_at, _)| *created_at)
+                .map(|(_, trial)| trial.secs_ceil()),
             seats: plan.terms.seats,
             seats_min: offer.seats_min,
             seats_max: offer.seats_max,
@@ -128,8 +148,9 @@ pub(crate) async fn list_offers(
     Query(query): Query<OfferQuery>,
 ) -> Resource<Page<OfferView>> {
     let offers = api.cluster().ledger(documents::all::<Offer>);
+    let is_current = |ledger: &Ledger, plan| is_sellable(ledger, plan) && !is_archived(ledger, plan);
     let mut items: Vec<_> = offers
-        .filter(|offer| api.cluster().ledger(|ledger| is_sellable(ledger, offer.value.plan)))
+        .filter(|offer| api.cluster().ledger(|ledger| is_current(ledger, offer.value.plan)))
         .filter_map(|offer| api.cluster().ledger(|ledger| OfferView::of(ledger, offer.value)))
         .filter(|offer| query.product.as_deref().is_none_or(|code| code == offer.product_code))
         .collect();

@@ -1,14 +1,17 @@
 //! Orders that are paid once: a license, more seats for it, or a renewal of its updates.
 
+use jiff::tz::TimeZone;
 use licensing::catalogue::{License, LicenseStatus};
 use licensing::id::{CustomerId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
+use licensing::time::At;
 use serde::Serialize;
 use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::time::Timestamp;
+use usher_api::time_zone;
 use utoipa::ToSchema;
 
 use super::connection::conflict;
@@ -30,6 +33,18 @@ pub(crate) struct UpdatesRenewal {
     /// How many times the renewal price is charged.
     quantity: u32,
     updates_until: Timestamp,
+    #[serde(skip)]
+    days: u32,
+}
+
+/// The days of an offer from a time on. An offer of whole years ends on the same date, also across a leap day.
+fn calendar_days(from: At, days: u32) -> u32 {
+    let first = time_zone::day(from, &TimeZone::UTC);
+    let by_calendar = || {
+        let years = jiff::Span::new().try_years(days / 365).ok()?;
+        u32::try_from(first.until(first.checked_add(years).ok()?).ok()?.get_days()).ok()
+    };
+    days.is_multiple_of(365).then(by_calendar).flatten().unwrap_or(days)
 }
 
 /// A license for which seats and updates can be bought.
@@ -70,9 +85,12 @@ impl<'a> Extensible<'a> {
             self.sale.updates_until?,
         );
         let packs = seats_of(self.ledger, self.license).div_ceil(self.offer.pack(self.ledger));
+        let (until, now) = (set.max(paid), self.ledger.at());
+        let days = calendar_days(until.max(now), count);
         Some(UpdatesRenewal {
             quantity: packs.clamp(1, SEATS_MAX),
-            updates_until: Timestamp(renewed(set.max(paid), self.ledger.at(), count)),
+            updates_until: Timestamp(renewed(until, now, days)),
+            days,
         })
     }
 }
@@ -99,7 +117,7 @@ pub(super) fn order(
         Buys::License => {
             let fewest = offer.seats_min.next_multiple_of(pack);
             order.seats = in_packs(request.seats, pack, fewest, offer.seats_max.max(fewest))?;
-            order.updates_days = offer.updates_days;
+            order.updates_days = offer.updates_days.map(|days| calendar_days(ledger.at(), days));
             if let Some(id) = license {
                 order.replaces = check_kept(ledger, id, customer, offer.plan)?;
             }
@@ -121,7 +139,7 @@ pub(super) fn order(
             let detail = "The updates of this license do not end, or their renewal is not for sale.";
             let renewal = owned.renewal().ok_or_else(|| conflict(detail))?;
             let set = ledger.dates(owned.license.id).updates_until;
-            order.updates_days = offer.updates_days;
+            order.updates_days = Some(renewal.days);
             order.updates_from = set.filter(|_| set != owned.sale.updates_until);
             return Ok((order, renewal.quantity));
         }
@@ -149,4 +167,24 @@ fn in_packs(seats: Option<u32>, pack: u32, fewest: u32, most: u32) -> Result<u32
     }
     let problem = format!("expected a multiple of {pack} from {fewest} to {}", most / pack * pack);
     Err(ApiError::field("seats", problem))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn whole_years_of_updates_end_on_the_same_date() {
+        let from = |day| usher_api::http::time::day_begins(day).unwrap();
+        let days = [
+            ("2026-12-29", 365),
+            ("2027-12-29", 365),
+            ("2026-12-29", 730),
+            ("2027-12-29", 90),
+        ];
+        assert_eq!(
+            days.map(|(day, days)| calendar_days(from(day), days)),
+            [365, 366, 731, 90]
+        );
+    }
 }

@@ -1,11 +1,13 @@
 //! One-time payments as usher last saw them.
 
 use axum::extract::State;
+use licensing::catalogue::Plan;
 use licensing::id::{self, DocumentId};
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::counting::LicenseKind;
 use usher_api::http::document::{Filtered, matching};
 use usher_api::http::extract::Query;
 use usher_api::http::id::{CustomerId, Id, LicenseId, PlanId};
@@ -34,6 +36,10 @@ pub(crate) struct PaymentView {
     customer_id: CustomerId,
     customer_name: Option<String>,
     plan_id: PlanId,
+    /// The names of the product and the plan.
+    plan_name: Option<String>,
+    /// The kind of the plan's seats.
+    kind: LicenseKind,
     /// The seats that it adds.
     seats: u32,
     /// The days of updates that it adds.
@@ -57,6 +63,7 @@ pub(crate) struct PaymentView {
 impl PaymentView {
     pub(super) fn of(ledger: &Ledger, payment: Payment) -> Self {
         let (alert, order) = (payment.alert(ledger), payment.order);
+        let name = |plan: &Plan| Some(format!("{} {}", ledger.product(plan.product)?.name, plan.name));
         Self {
             id: payment.id,
             buys: order.buys,
@@ -64,6 +71,8 @@ impl PaymentView {
             customer_id: Id(order.customer),
             customer_name: ledger.customer(order.customer).map(|buyer| buyer.name.to_string()),
             plan_id: Id(order.plan),
+            plan_name: ledger.plan(order.plan).and_then(name),
+            kind: LicenseKind::of_seats(ledger, order.plan),
             seats: order.seats,
             updates_days: order.updates_days,
             currency: payment.currency,
@@ -140,6 +149,9 @@ pub(crate) struct PaymentQuery {
     /// The `next_cursor` of the previous page.
     #[param(pattern = "^doc_[0-9a-z]{26}$")]
     cursor: Option<String>,
+    /// Only the payments of this customer.
+    #[param(value_type = Option<CustomerId>)]
+    customer: Option<CustomerId>,
 }
 
 /// List one-time payments, also those without a license.
@@ -154,7 +166,9 @@ pub(crate) async fn list_payments(
 ) -> Result<Resource<Page<PaymentView>>, ApiError> {
     let mut page = Page::<PaymentView>::whole(Vec::new());
     let after = read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?;
-    for payment in payments(&api, caller.customer(), after).await {
+    let asked = query.customer.map(|Id(customer)| customer);
+    let found = payments(&api, caller.customer().or(asked), after).await;
+    for payment in found.filter(|payment| asked.is_none_or(|asked| asked == payment.order.customer)) {
         if page.items.len() == query.limit.get() {
             page.next_cursor = page.items.last().map(|last| id_of(&[&last.id]).to_string());
             break;

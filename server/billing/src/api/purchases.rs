@@ -14,6 +14,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::Resource;
+use usher_licenses::catalogue::archive::require_current;
 use usher_node::documents::{Stored, Transaction};
 use usher_people::sign_up;
 
@@ -65,6 +66,10 @@ pub(crate) async fn start_purchase(
     let Offer { plan, kind, .. } = buying.offer;
     if kind != OfferKind::NotForSale {
         require_sellable(&buying.api, "plan_id", plan)?;
+    }
+    if buying.request.value.buys == Buys::License {
+        let cluster = buying.api.cluster();
+        cluster.ledger(|ledger| require_current(ledger, "plan_id", plan))?;
     }
     let purchase = match kind {
         OfferKind::NotForSale => {
@@ -125,6 +130,7 @@ impl Buying {
             note(api, caller, "show_license_key", &license.to_string(), &request.bytes).await?;
         } else {
             caller.commit(api, &request.bytes, transaction).await?;
+            api.billing().seat_buyer(license).await;
         }
         Ok(Purchase::complete(api, None, license))
     }

@@ -11,6 +11,8 @@ use super::objects::{
 };
 use crate::statement::{Books, Payments};
 
+const SUBSCRIPTION_OF_INVOICE: &str = "/parent/subscription_details/subscription";
+
 /// What an object at Stripe belongs to.
 pub(crate) enum Sold {
     Subscription(String),
@@ -46,10 +48,50 @@ impl Stripe {
             "re" | "pyr" => "refunds",
             _ => return Ok(None),
         };
-        let Some(intent) = self.link(collection, object, "/payment_intent").await? else {
+        match self.link(collection, object, "/payment_intent").await? {
+            Some(intent) => self.sale_paid_by(&intent).await,
+            None => Ok(None),
+        }
+    }
+
+    /// The id of the subscription or the payment page to which an object, or the invoice with a number, belongs.
+    pub(crate) async fn sale_named(&self, text: &str) -> Result<Option<String>, StripeError> {
+        let sold = match text.split_once('_') {
+            Some(("pi", _)) => self.sale_paid_by(text).await?,
+            Some(("in", _)) => return self.sale_invoiced_by(&self.get("invoices", text).await?).await,
+            Some(_) => self.sale_of(text).await?,
+            None => {
+                let query = Form::of("query", format!("number:\"{text}\""));
+                return match self.page_of(1, "invoices/search", query, None).await?.0.first() {
+                    Some(invoice) => self.sale_invoiced_by(invoice).await,
+                    None => Ok(None),
+                };
+            }
+        };
+        Ok(sold.map(|sold| match sold {
+            Sold::Subscription(id) => id,
+            Sold::Page(page) => page.id,
+        }))
+    }
+
+    async fn sale_invoiced_by(&self, invoice: &Value) -> Result<Option<String>, StripeError> {
+        if let Some(subscription) = invoice.pointer(SUBSCRIPTION_OF_INVOICE).and_then(Value::as_str) {
+            return Ok(Some(subscription.to_owned()));
+        }
+        let Some(payer) = invoice["customer"].as_str() else {
             return Ok(None);
         };
-        if let Some(payment) = self.payments_by(&intent).await?.first()
+        let is_it = |page: &InvoicedPage| page.invoice.as_ref().is_some_and(|own| invoice["id"] == own.id);
+        Ok(self
+            .invoiced_pages(payer)
+            .await?
+            .into_iter()
+            .find(is_it)
+            .map(|page| page.id))
+    }
+
+    async fn sale_paid_by(&self, intent: &str) -> Result<Option<Sold>, StripeError> {
+        if let Some(payment) = self.payments_by(intent).await?.first()
             && let Some(subscription) = self.subscription_of_invoice(&payment.invoice).await?
         {
             return Ok(Some(Sold::Subscription(subscription)));
@@ -79,8 +121,7 @@ impl Stripe {
     }
 
     async fn subscription_of_invoice(&self, invoice: &str) -> Result<Option<String>, StripeError> {
-        self.link("invoices", invoice, "/parent/subscription_details/subscription")
-            .await
+        self.link("invoices", invoice, SUBSCRIPTION_OF_INVOICE).await
     }
 
     async fn link(&self, collection: &str, id: &str, pointer: &str) -> Result<Option<String>, StripeError> {

@@ -14,9 +14,11 @@ use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::counting::{Count, Total, Totals};
 use usher_api::http::email_text::Email;
 use usher_api::http::extract::{InPath, Json, Query};
 use usher_api::http::id::{self, Id};
+use usher_api::http::ordering::Ordering;
 use usher_api::http::page::{Limit, Page, contains};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
@@ -48,7 +50,7 @@ pub(crate) struct Customer {
 }
 
 /// Totals over a customer's licenses.
-#[derive(Debug, Clone, Copy, Default, Serialize, ToSchema)]
+#[derive(Debug, Default, Serialize, ToSchema)]
 pub(crate) struct Holding {
     /// The number of licenses.
     licenses: u32,
@@ -56,19 +58,25 @@ pub(crate) struct Holding {
     limit: u32,
     /// The number of seats in use.
     in_use: u32,
+    /// What its active licenses count.
+    totals: Vec<Total>,
 }
 
 impl Holding {
     fn of(ledger: &Ledger, customer: CustomerId) -> Self {
-        let mut sum = Self::default();
+        let (mut sum, mut totals) = (Self::default(), Totals::default());
         for license in ledger.licenses_of(customer) {
             sum.licenses += 1;
             if let Some(seats) = ledger.seats_of(license) {
                 let usable = Status::of(ledger, license) == Status::Active;
                 sum.limit = sum.limit.saturating_add(if usable { seats.limit } else { 0 });
                 sum.in_use = sum.in_use.saturating_add(seats.in_use);
+                if usable {
+                    Count::all(ledger, license).iter().for_each(|count| totals.add(count));
+                }
             }
         }
+        sum.totals = totals.list();
         sum
     }
 }
@@ -122,7 +130,7 @@ pub(crate) struct CustomerQuery {
     #[serde(default)]
     limit: Limit,
     /// The `next_cursor` of the previous page.
-    #[param(pattern = "^(([0-9a-f]{2}){0,64}\\.)?cus_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
+    #[param(pattern = "^([0-9]{1,2}[ad]~)?(([0-9a-f]{2}){0,64}\\.)?cus_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
     cursor: Option<String>,
     /// The sort field; default: id. With `sort`, the response has a `total`.
     sort: Option<CustomerSort>,
@@ -264,13 +272,15 @@ async fn named(api: &Api, caller: &Caller, text: &str) -> Result<CustomerId, Api
 pub(crate) async fn list_customers(
     State(api): State<Api>,
     caller: Caller,
-    Query(query): Query<CustomerQuery>,
+    Query(mut query): Query<CustomerQuery>,
 ) -> Result<Answer<Page<Customer>>, ApiError> {
+    let ordering = Ordering::of(&api, query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
     let matches = |_: &Ledger, customer: &Row| caller.sees(customer.id) && query.matches(customer);
     let show = |ledger: &Ledger, customer: &Row| Some(Customer::of(ledger, customer));
-    let sort = query.sort.map(|sort| (sort, query.order));
+    let sort = (query.sort, query.order);
     let source = query.source(&api, caller.customer()).await;
-    list_by(&api, source, query.limit, query.cursor.as_deref(), sort, matches, show).await
+    let page = list_by(&api, source, query.limit, query.cursor.as_deref(), sort, matches, show).await?;
+    Ok(ordering.marked(page))
 }
 
 /// Create a customer.

@@ -1,17 +1,20 @@
 //! Products, plans and customers.
 
 pub mod activation;
+pub mod archive;
 pub mod customers;
 pub(crate) mod entitlement_edits;
 pub mod entitlements;
 pub mod license_status;
 mod plan_change;
+mod plan_conflicts;
 pub mod plan_fields;
 pub mod plan_terms;
 pub mod plan_units;
 pub mod plans;
 pub mod products;
 pub mod seat_kind;
+pub mod trial_key;
 
 use usher_api::Api;
 use utoipa_axum::router::OpenApiRouter;

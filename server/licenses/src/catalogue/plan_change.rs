@@ -2,9 +2,9 @@
 
 use licensing::activation::ActivationTerms;
 use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanSettings, PlanTerms};
+use licensing::outcome::Rejection;
 use licensing::seat::heartbeat_max;
 use licensing::time::Span;
-use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Edit;
 
 use super::plan_fields::PlanFields;
@@ -17,6 +17,7 @@ const SESSIONS_PER_HOLDER: u32 = 10_000;
 /// How much longer than "offline for" a seat is kept by default.
 const KEPT_LONGER_SECONDS: u64 = 60 * 86_400;
 const LONGEST_SECONDS: u64 = 316_224_000;
+const TTL_SECONDS_MAX: u64 = 2_592_000;
 
 /// The default terms of a new plan.
 fn defaults() -> PlanTerms {
@@ -34,9 +35,15 @@ fn defaults() -> PlanTerms {
     }
 }
 
+/// Three quarters of the ttl in whole seconds, or less if that leaves no time for a retry.
+fn fitting_heartbeat(ttl: Span) -> Span {
+    let seconds = (ttl.secs_ceil().saturating_mul(3) / 4).min(heartbeat_max(ttl).ms() / 1_000);
+    Span::from_secs(seconds.max(1))
+}
+
 impl PlanFields {
     /// The settings of a plan after the request.
-    pub fn settings(&self, units: &UnitsChange<'_>, before: &PlanSettings) -> Result<PlanSettings, ApiError> {
+    pub fn settings(&self, units: &UnitsChange<'_>, before: &PlanSettings) -> Result<PlanSettings, Rejection> {
         let activation = self.activation(before.activation)?;
         let units = units.apply(&before.units.clone().unwrap_or_default());
         units.validate()?;
@@ -54,17 +61,18 @@ impl PlanFields {
         Ok(settings)
     }
 
-    /// The terms of a new plan with these settings. If only the ttl is set, the heartbeat interval is derived from it.
+    /// The terms of a new plan with these settings.
     pub fn new_terms(&self, settings: &PlanSettings) -> PlanTerms {
-        let defaults = defaults();
-        let fitting = self
-            .ttl_seconds
-            .map(|ttl| (ttl.saturating_mul(3) / 4).min(heartbeat_max(Span::from_secs(ttl)).ms() / 1_000))
-            .map(|seconds| Span::from_secs(seconds.max(1)));
-        let heartbeat = fitting.map_or(defaults.heartbeat, |fitting| fitting.min(defaults.heartbeat));
+        let mut defaults = defaults();
+        if let Some(ttl) = self.ttl_seconds {
+            defaults.heartbeat = fitting_heartbeat(Span::from_secs(ttl)).min(defaults.heartbeat);
+        } else if let Some(heartbeat) = self.heartbeat_seconds
+            && Span::from_secs(heartbeat) > heartbeat_max(defaults.ttl)
+        {
+            defaults.ttl = Span::from_secs((heartbeat.saturating_mul(4) / 3).min(TTL_SECONDS_MAX));
+        }
         let is_trial = settings.activation.is_some_and(|terms| terms.trial.is_some());
         self.terms(PlanTerms {
-            heartbeat,
             seats: if is_trial { TRIAL_MACHINES } else { defaults.seats },
             offline: settings
                 .units
@@ -74,8 +82,13 @@ impl PlanFields {
         })
     }
 
-    /// The terms of a plan after the request.
-    pub fn terms(&self, terms: PlanTerms) -> PlanTerms {
+    /// The terms of a plan after the request. A heartbeat that it leaves out follows a ttl that is too short for it.
+    pub fn terms(&self, mut terms: PlanTerms) -> PlanTerms {
+        if let Some(ttl) = self.ttl_seconds.map(Span::from_secs)
+            && terms.heartbeat > heartbeat_max(ttl)
+        {
+            terms.heartbeat = fitting_heartbeat(ttl);
+        }
         PlanTerms {
             seats: self.seats.unwrap_or(terms.seats),
             overage_max: self.overage_max.unwrap_or(terms.overage_max),
@@ -106,21 +119,25 @@ impl PlanFields {
     }
 
     /// The settings of activations after the request; `None` for floating seats.
-    fn activation(&self, before: Option<ActivationTerms>) -> Result<Option<ActivationTerms>, ApiError> {
+    fn activation(&self, before: Option<ActivationTerms>) -> Result<Option<ActivationTerms>, Rejection> {
         let implied = before.is_some() || self.trial_seconds.is_some();
         if !self.seat.map_or(implied, |seat| seat == SeatKind::Activation) {
             return match self.first_setting() {
-                Some(field) => Err(ApiError::field(
-                    field,
-                    "only activations have this setting; set `seat` to activation",
-                )),
+                Some(field) => Err(Rejection::InvalidField {
+                    field: field.into(),
+                    problem: "only activations have this setting; set `seat` to activation".into(),
+                }),
                 None => Ok(None),
             };
         }
         let old = before.unwrap_or_default();
         let span =
             |edit: &Edit<u64>, old: Option<Span>| edit.clone().apply(old.map(Span::secs_ceil)).map(Span::from_secs);
-        let offline_for = span(&self.offline_for_seconds, old.offline_for);
+        let offline = match before {
+            Some(_) => old.offline_for,
+            None => old.offline_for.map(|default| self.fitting_offline(default)),
+        };
+        let offline_for = span(&self.offline_for_seconds, offline);
         // Times that the request leaves out follow "offline for" where they would contradict it.
         let fitting_check = match offline_for {
             Some(offline) if before.is_none() || old.check_every >= offline => {
@@ -146,6 +163,24 @@ impl PlanFields {
             lists_machines: self.list_machines.clone().apply(old.lists_machines),
             trial: self.trial_seconds.map(Span::from_secs).or(old.trial),
         }))
+    }
+
+    /// The default of "offline for", or else a time between the request's check and the freeing of a seat.
+    fn fitting_offline(&self, default: Span) -> Span {
+        let check = self.check_every_seconds.unwrap_or(1);
+        let free = self
+            .free_after_seconds
+            .clone()
+            .apply(None)
+            .unwrap_or(LONGEST_SECONDS + 1);
+        if check < default.secs_ceil() && default.secs_ceil() < free {
+            return default;
+        }
+        let between = check.midpoint(free).max(2);
+        Span::from_secs(
+            self.check_every_seconds
+                .map_or(between, |check| between.min(check.saturating_mul(2))),
+        )
     }
 
     /// The first setting of activations that the request has.

@@ -21,23 +21,24 @@ macro_rules! plan_fields {
             /// Seats of a license that does not set its own number. Default for a new plan: 1.
             #[schema(maximum = 10_000_000)]
             seats: Option<u32> => TERMS, "seats" Syntax::Seats,
-                "Number of seats of a license that does not set its own [default: 1]";
+                "Number of seats of a license that does not set its own [default: 1, or 100000 for a trial]";
 
             /// Seats that may be used in addition to the license's seats. Default for a new plan: 0.
             #[schema(maximum = 10_000_000)]
             overage_max: Option<u32> => TERMS, "overage-max" Syntax::Count,
                 "Number of seats that may be granted beyond the license's limit [default: 0]";
 
-            /// How long a session lasts without a heartbeat, at least 2. Default for a new plan: 360.
+            /// How long a session lasts without a heartbeat, at least 2. Default for a new plan: 360, or a third more than
+            /// a longer `heartbeat_seconds`.
             #[schema(minimum = 2, maximum = 2_592_000)]
             ttl_seconds: Option<u64> => TERMS, "ttl" Syntax::Time,
-                "How long a session lives without a heartbeat [default: 6m]";
+                "How long a session lives without a heartbeat [default: 6m, or enough for --heartbeat]";
 
             /// How often a client should send a heartbeat. Must be shorter than the ttl, with time for a retry. Default
             /// for a new plan: 300, or three quarters of `ttl_seconds` if that is shorter.
             #[schema(minimum = 1, maximum = 2_221_658)]
             heartbeat_seconds: Option<u64> => TERMS, "heartbeat" Syntax::Time,
-                "The interval between heartbeats [default: 5m]";
+                "The interval between heartbeats [default: 5m, or 3/4 of a shorter --ttl]";
 
             /// What happens while a client is disconnected. Default for a new plan: `lenient`.
             offline: Option<OfflineModeName> => TERMS, "offline" Syntax::OneOf(OFFLINE_MODES),
@@ -76,24 +77,24 @@ macro_rules! plan_fields {
                 "The kind of seat; it cannot change once the plan has licenses [default: floating]";
 
             /// For activations: how long a computer runs after its last check. `null` means forever, and needs an
-            /// endless certificate. Default: 30 days.
+            /// endless certificate. Default: 30 days, or a time between `check_every_seconds` and `free_after_seconds`.
             #[serde(default)]
             #[schema(value_type = Option<u64>, minimum = 2, maximum = 316_224_000)]
             offline_for_seconds: Edit<u64> => ACTIVATIONS, "offline-for" Syntax::LongTimeOr("forever"),
-                "How long a computer runs after its last check; forever needs an endless certificate [default: 30d]";
+                "How long a computer runs after its last check; forever needs an endless certificate [default: 30d, or between --check-every and --free-after]";
 
             /// For activations: how often an application checks. Default: a day, or half of `offline_for_seconds` if
             /// that is shorter.
             #[schema(minimum = 1, maximum = 316_224_000)]
             check_every_seconds: Option<u64> => ACTIVATIONS, "check-every" Syntax::LongTime,
-                "How often the application checks in the background [default: 1d]";
+                "How often the application checks in the background [default: 1d, or half of a shorter --offline-for]";
 
             /// For activations: a silent computer frees its seat after this time, which must be longer than
             /// `offline_for_seconds`. `null` means never. Default: 60 days more than that, and at least 90.
             #[serde(default)]
             #[schema(value_type = Option<u64>, minimum = 3, maximum = 316_224_000)]
             free_after_seconds: Edit<u64> => ACTIVATIONS, "free-after" Syntax::LongTimeOr("never"),
-                "A silent computer frees its seat after this time; longer than --offline-for [default: 90d]";
+                "A silent computer frees its seat after this time; longer than --offline-for [default: 60d more than that, at least 90d]";
 
             /// For activations: how many a customer may end in a period. `null` is the default: 5, or the seats if
             /// those are more.
@@ -126,7 +127,7 @@ macro_rules! plan_fields {
             /// computers that it remembers, by default 100,000.
             #[schema(minimum = 2, maximum = 316_224_000)]
             trial_seconds: Option<u64> => ACTIVATIONS, "trial" Syntax::LongTime,
-                "Make the plan a trial without an account, with this length for each computer";
+                "Make the plan a trial without an account, with this length for each computer; this creates its key";
         }
     };
 }

@@ -14,8 +14,9 @@ use licensing::outcome::Kind;
 use licensing::version::Feature;
 use licensing::write::Write;
 use serde::{Deserialize, Serialize};
-use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::auth::steps::Steps;
+use usher_api::counting::LicenseKind;
 use usher_api::http::code::Code;
 use usher_api::http::counts::CountsBody;
 use usher_api::http::extract::{InPath, Json, Query};
@@ -26,15 +27,19 @@ use usher_api::http::rejection::not_found;
 use usher_api::http::resource::{Edit, Resource, SeenVersion};
 use usher_api::http::text::{EntitlementName, Handle, Name, Search, ShortName};
 use usher_api::http::time::Timestamp;
+use usher_api::{Api, FieldError};
 use utoipa::{IntoParams, ToSchema};
 
+use super::archive::{self, is_archived};
 use super::entitlement_edits::{Edits, check_confirmed, merged, with_borrow_days};
 use super::entitlements::{EntitlementsBody, check_field};
+use super::plan_conflicts::Given;
 use super::plan_fields::{PlanFields, ShownSettings};
 use super::plan_terms::{Holder, OfflineModeName, Terms};
 use super::plan_units::{ByName, NewCountedFeature, PlanUnit, UnitsChange};
 use super::products::product_id;
 use super::seat_kind::SeatKind;
+use super::trial_key;
 use crate::{plan_fields, plan_request};
 
 /// The maximum number of attempts for a change without a version, when a plan or license is changed concurrently.
@@ -52,6 +57,18 @@ pub(crate) struct Plan {
     code: String,
     /// The display name.
     name: String,
+    kind: LicenseKind,
+    /// Whether it gets no new licenses.
+    archived: bool,
+    /// For a trial: the license whose key ships in the application.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    trial_license: Option<id::LicenseId>,
+    /// That key. Missing if a release before 0.4.0 or an import has made it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    trial_key: Option<String>,
+    /// After a creation or a change: the settings of the request that have no effect on this plan. Missing if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<FieldError>,
     #[serde(flatten)]
     terms: Terms,
     #[serde(flatten)]
@@ -64,8 +81,15 @@ pub(crate) struct Plan {
 }
 
 impl Plan {
-    fn of(ledger: &Ledger, plan: &licensing::catalogue::Plan) -> Self {
+    fn of(api: &Api, ledger: &Ledger, plan: &Row) -> Self {
+        let trial = trial_key::license_of(api.lookup(), ledger, plan.id).map(|license| license.id);
+        let key = trial.and_then(|license| trial_key::current(api.lookup(), ledger, license));
         Self {
+            kind: LicenseKind::of(ledger, plan.id),
+            archived: is_archived(ledger, plan.id),
+            trial_license: trial.map(Id),
+            trial_key: key.map(|key| key.reveal().to_owned()),
+            warnings: Vec::new(),
             id: Id(plan.id),
             product: Id(plan.product),
             product_code: ledger
@@ -102,6 +126,10 @@ plan_fields!(plan_request {
         /// The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
         if_version: Option<u32>,
         name: Option<Name>,
+        /// An archived plan is not for sale and gets no new licenses. Its licenses work as before, and can be renewed.
+        #[serde(default, deserialize_with = "usher_api::http::resource::given")]
+        #[schema(nullable = false)]
+        archived: Option<bool>,
         /// The longest loan in days; 0 ends borrowing. It sets the entitlement `usher.borrow_days`.
         #[schema(maximum = 365)]
         borrow_days: Option<u64>,
@@ -266,10 +294,16 @@ pub fn plan_of_request(ledger: &Ledger, plan: &Handle) -> Result<PlanId, ApiErro
     find(ledger, plan).map_err(Missing::of_request)
 }
 
-fn shown(api: &Api, id: PlanId) -> Result<Resource<Plan>, ApiError> {
-    let plan = api
-        .cluster()
-        .ledger(|ledger| ledger.plan(id).map(|plan| Plan::of(ledger, plan)));
+/// The plan, with the warnings about the settings of a request.
+fn shown(api: &Api, id: PlanId, given: Option<&Given>) -> Result<Resource<Plan>, ApiError> {
+    let plan = api.cluster().ledger(|ledger| {
+        let row = ledger.plan(id)?;
+        let warnings = given.map(|given| given.warnings(&row.terms, ledger.plan_settings(id)));
+        Some(Plan {
+            warnings: warnings.unwrap_or_default(),
+            ..Plan::of(api, ledger, row)
+        })
+    });
     let plan = plan.ok_or_else(|| not_found(Kind::Plan))?;
     let version = plan.version;
     Ok(Resource::at_version(plan, version))
@@ -299,13 +333,13 @@ pub(crate) async fn list_plans(
         |ledger, plan: &licensing::catalogue::Plan| {
             let of_product = product.is_none_or(|text| product_id(ledger, text) == Some(plan.product));
             let matches = of_product && (contains(&plan.code, search) || contains(&plan.name, search));
-            matches.then(|| Plan::of(ledger, plan))
+            matches.then(|| Plan::of(&api, ledger, plan))
         },
     )
     .await
 }
 
-/// Create a plan.
+/// Create a plan. A trial also gets its license, whose key is in the response and in the product file.
 #[utoipa::path(
     post, path = "/plans", tag = "catalogue", request_body = NewPlan, security(("api_token" = [])),
     responses((status = 201, description = "The plan.", body = Plan)),
@@ -318,7 +352,9 @@ pub(crate) async fn create_plan(
 ) -> Result<Resource<Plan>, ApiError> {
     let id = PlanId::from_bytes(caller.derive(&api, "id"));
     let (fields, none) = (request.value.fields(), PlanSettings::default());
-    let settings = fields.settings(&request.value.units(), &none)?;
+    let given = Given::of(&request.bytes);
+    let settings = fields.settings(&request.value.units(), &none);
+    let settings = settings.map_err(|rejection| given.refusal(rejection))?;
     let mut terms = fields.new_terms(&settings);
     check_field(&terms.entitlements, &Entitlements::new())?;
     let days = checked_days(request.value.borrow_days, settings.activation)?;
@@ -336,10 +372,12 @@ pub(crate) async fn create_plan(
         terms,
     };
     let plan = Write::Create(create);
-    caller
-        .change(&api, &request.bytes, PutPlan { plan, settings }.into())
+    let made = caller
+        .decide(&api, &request.bytes, PutPlan { plan, settings }.into())
         .await?;
-    Ok(shown(&api, id)?.created(&format!("/plans/{id}")))
+    made.map_err(|rejection| given.refusal(rejection))?;
+    trial_key::make(&Steps::of(&api, &caller, &request.bytes), id).await?;
+    Ok(shown(&api, id, Some(&given))?.created(&format!("/plans/{id}")))
 }
 
 /// Get a plan.
@@ -355,7 +393,7 @@ pub(crate) async fn get_plan(
     InPath(text): InPath,
 ) -> Result<Resource<Plan>, ApiError> {
     let id = named(&api, &text).await?;
-    shown(&api, id)
+    shown(&api, id, None)
 }
 
 /// Change a plan.
@@ -374,29 +412,47 @@ pub(crate) async fn change_plan(
 ) -> Result<Resource<Plan>, ApiError> {
     let id = named(&api, &text).await?;
     let if_version = seen.or(request.value.if_version);
+    let (given, archiving) = (
+        Given::of(&request.bytes),
+        archive::edit(&api, id, request.value.archived)?,
+    );
     let (mut caller, mut tries) = (caller, 1);
     loop {
-        let command = update_of(&api, id, &request.value, if_version)?;
-        let result = caller.change(&api, &request.bytes, command).await;
+        let command = update_of(&api, id, (&request.value, &given), if_version)?;
+        let result = caller.decide(&api, &request.bytes, command).await?;
+        let result = result.map_err(|rejection| given.refusal(rejection));
         // Without a version from the caller, the command contains the version that was read, so that concurrent changes
         // of other terms are not lost.
         let overtaken = result.as_ref().is_err_and(|error| error.code() == Code::Conflict);
         if !overtaken || if_version.is_some() || tries == TRIES_MAX {
-            return result.and_then(|_| shown(&api, id));
+            result?;
+            break;
         }
         api.cluster().barrier().await?;
         caller = caller.again();
         tries += 1;
     }
+    let steps = Steps::of(&api, &caller, &request.bytes);
+    if !archiving.is_empty() {
+        steps.run("archive", archiving.command()).await??;
+    }
+    trial_key::make(&steps, id).await?;
+    shown(&api, id, Some(&given))
 }
 
 /// The command with the complete new terms. Without a version from the caller, it applies only to the version that was
 /// read.
-fn update_of(api: &Api, id: PlanId, request: &PlanChange, if_version: Option<u32>) -> Result<Command, ApiError> {
+fn update_of(
+    api: &Api,
+    id: PlanId,
+    (request, given): (&PlanChange, &Given),
+    if_version: Option<u32>,
+) -> Result<Command, ApiError> {
     let read = |ledger: &Ledger| Some((ledger.plan(id)?.clone(), ledger.plan_settings(id).clone()));
     let (plan, before) = api.cluster().ledger(read).ok_or_else(|| not_found(Kind::Plan))?;
     let fields = request.fields();
-    let after = fields.settings(&request.units(), &before)?;
+    let after = fields.settings(&request.units(), &before);
+    let after = after.map_err(|rejection| given.refusal(rejection))?;
     let settings = checked_changes(api, plan.product, &before, &after)?;
     let edits = Edits {
         all: fields.entitlements.as_ref(),
@@ -489,7 +545,7 @@ fn checked_changes(
         Some(code) => Err(ApiError::field(
             "offline_for_seconds",
             format!(
-                "forever needs an endless certificate for {code}: see `usher key install-endless --help`; or give a duration"
+                "a computer can work offline forever only with an endless certificate for {code}; install one with `usher key install-endless`, or give a duration"
             ),
         )),
         None => Ok(changes),

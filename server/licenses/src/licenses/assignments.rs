@@ -19,6 +19,7 @@ use usher_api::http::code::Code;
 use usher_api::http::email_text::Email;
 use usher_api::http::extract::{InPath, Json, Query};
 use usher_api::http::id::{self, Id};
+use usher_api::http::ordering::Ordering;
 use usher_api::http::page::{Limit, Page, ROWS_PER_LOCK, contains, fill, read_cursor, read_id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
@@ -32,7 +33,7 @@ use super::view::named;
 
 /// An assigned seat.
 #[derive(Debug, Serialize, ToSchema)]
-pub(crate) struct Assignment {
+pub struct Assignment {
     /// The e-mail address that the seat is assigned to. Users can take the seat if their token contains this address as
     /// verified.
     email: String,
@@ -52,7 +53,7 @@ pub(crate) struct Assignment {
 
 /// A person with an assigned seat.
 #[derive(Debug, Serialize, ToSchema)]
-pub(crate) struct Assignee {
+pub struct Assignee {
     id: id::PersonId,
     name: String,
 }
@@ -95,7 +96,7 @@ pub fn actor_name(ledger: &Ledger, caller: &Caller, actor: Actor) -> Option<Stri
     Some(name.to_string())
 }
 
-/// The user to assign or unassign a seat.
+/// The user whose seat is unassigned.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct AssignmentRequest {
@@ -112,7 +113,7 @@ pub(crate) struct AssignmentQuery {
     #[serde(default)]
     limit: Limit,
     /// The `next_cursor` of the previous page.
-    #[param(pattern = "^(([0-9a-f]{2}){0,64}\\.)?hld_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
+    #[param(pattern = "^([0-9]{1,2}[ad]~)?(([0-9a-f]{2}){0,64}\\.)?hld_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
     cursor: Option<String>,
     /// The sort field; default: holder. With `sort`, the response has a `total`.
     sort: Option<AssignmentSort>,
@@ -142,8 +143,9 @@ pub(crate) async fn list_assignments(
     State(api): State<Api>,
     caller: Caller,
     InPath(text): InPath<true>,
-    Query(query): Query<AssignmentQuery>,
+    Query(mut query): Query<AssignmentQuery>,
 ) -> Result<Answer<Page<Assignment>>, ApiError> {
+    let ordering = Ordering::of(&api, query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
     let license = named(&api, &caller, &text).await?;
     let search = query.search.as_deref().unwrap_or_default();
     let matches = |ledger: &Ledger, row: &Row| {
@@ -151,8 +153,9 @@ pub(crate) async fn list_assignments(
             || person(ledger, &caller, &row.email).is_some_and(|person| contains(&person.name, search))
     };
     let place = query.cursor.as_deref();
-    if let Some(AssignmentSort::Email) = query.sort {
-        let key = |ledger: &Ledger, row: &Row| matches(ledger, row).then(|| SortKey::text(&row.email));
+    if query.sort.is_some() || query.order == Order::Desc {
+        let key_of = |row: &Row| SortKey::text(query.sort.map_or("", |AssignmentSort::Email| &row.email));
+        let key = |ledger: &Ledger, row: &Row| matches(ledger, row).then(|| key_of(row));
         let look = |ledger: &Ledger, after| {
             let rows = ledger.assignments_of(license, after).take(ROWS_PER_LOCK);
             rows.map(|row| (row.holder, key(ledger, row))).collect()
@@ -161,7 +164,8 @@ pub(crate) async fn list_assignments(
             let row = ledger.assignment(license, holder)?;
             Some(Assignment::of(ledger, &caller, row))
         };
-        return sorted_by(&api, query.limit, query.order, read_place_cursor(place)?, look, show).await;
+        let page = sorted_by(&api, query.limit, query.order, read_place_cursor(place)?, look, show).await?;
+        return Ok(ordering.marked(page));
     }
     let after = read_cursor(place, read_id)?.map(|Id(holder)| holder);
     let cursor = |holder: HolderKey| holder.to_string();
@@ -174,28 +178,20 @@ pub(crate) async fn list_assignments(
     page.await.map(Answer)
 }
 
-/// Assign a seat to an e-mail address. The user does not need to have signed in before. Repeating the call changes
-/// nothing.
-#[utoipa::path(
-    post, path = "/licenses/{id}/assign", tag = "licenses", request_body = AssignmentRequest,
-    security(("api_token" = [])),
-    params(("id" = String, Path, description = "The license's id.")),
-    responses((status = 200, description = "The assigned seat.", body = Assignment)),
-    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "SEATS_ALL_ASSIGNED", "ALREADY_EXISTS"]))),
-)]
-pub(crate) async fn assign_seat(
-    State(api): State<Api>,
-    caller: Caller,
-    InPath(text): InPath,
-    request: Json<AssignmentRequest>,
+/// Assigns a seat. `content` is the body of the call, whose handler is with the people, because it can send a mail.
+pub async fn assign(
+    api: &Api,
+    caller: &Caller,
+    content: &[u8],
+    license: LicenseId,
+    email: &Email,
 ) -> Result<Resource<Assignment>, ApiError> {
-    let license = named(&api, &caller, &text).await?;
-    let Target { holder, email } = Target::new(&api, license, &request.value.email);
+    let Target { holder, email } = Target::new(api, license, email);
     let command = Command::AssignSeat { license, holder, email };
-    caller.change(&api, &request.bytes, command).await?;
+    caller.change(api, content, command).await?;
     let shown = |ledger: &Ledger| {
         let row = ledger.assignment(license, holder)?;
-        Some(Assignment::of(ledger, &caller, row))
+        Some(Assignment::of(ledger, caller, row))
     };
     let shown = api.cluster().ledger(shown).map(Resource::plain);
     shown.ok_or_else(|| {

@@ -22,6 +22,7 @@ use utoipa::ToSchema;
 
 use super::dates::require_dates;
 use super::view::{License, named, shown};
+use crate::catalogue::archive::require_current;
 use crate::catalogue::entitlement_edits::{Edits, check_confirmed, merged};
 use crate::catalogue::entitlements::EntitlementsBody;
 use crate::catalogue::plans::{TRIES_MAX, plan_of_request};
@@ -118,6 +119,9 @@ impl LicenseChange {
         let (license, before) = api.cluster().ledger(read).ok_or_else(|| not_found(Kind::License))?;
         let find = |plan: &Handle| api.cluster().ledger(|ledger| plan_of_request(ledger, plan));
         let plan = self.plan.as_ref().map(find).transpose()?;
+        if let Some(other) = plan.filter(|plan| *plan != license.plan) {
+            api.cluster().ledger(|ledger| require_current(ledger, "plan", other))?;
+        }
         let edits = Edits {
             all: self.entitlements.as_ref(),
             set: self.set_entitlements.as_ref(),

@@ -11,8 +11,10 @@ use pasted::{LicenseKey, RANDOM_BYTES};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::counting::LicenseKind;
 use usher_api::http::code::Code;
 use usher_api::http::extract::{InPath, Json, Query, only};
+use usher_api::http::ordering::Ordering;
 use usher_api::http::page::{Limit, Page, contains};
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
@@ -30,11 +32,13 @@ use utoipa::{IntoParams, ToSchema};
 use super::columns::{LicenseColumn, LicenseSort, texts};
 use super::dates::{NewDates, TermFrom};
 use super::view::{License, named, shown, view};
+use crate::catalogue::archive::require_current;
 use crate::catalogue::customers::customer_id;
 use crate::catalogue::entitlements::{EntitlementsBody, check_field};
 use crate::catalogue::license_status::{Status, expires_by};
 use crate::catalogue::plans::{plan_id, plan_of_request};
 use crate::catalogue::products::product_id;
+use crate::catalogue::trial_key;
 
 /// A license to create.
 #[derive(Deserialize, ToSchema)]
@@ -99,7 +103,7 @@ pub(crate) struct LicenseQuery {
     #[serde(default)]
     limit: Limit,
     /// The `next_cursor` of the previous page.
-    #[param(pattern = "^(([0-9a-f]{2}){0,64}\\.)?lic_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
+    #[param(pattern = "^([0-9]{1,2}[ad]~)?(([0-9a-f]{2}){0,64}\\.)?lic_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
     cursor: Option<String>,
     /// The sort field; default: id. With `sort`, the response has a `total`.
     sort: Option<LicenseSort>,
@@ -325,15 +329,17 @@ pub(crate) async fn list_licenses(
     State(api): State<Api>,
     caller: Caller,
     headers: HeaderMap,
-    Query(query): Query<LicenseQuery>,
+    Query(mut query): Query<LicenseQuery>,
 ) -> Result<Answer<Page<License>>, ApiError> {
+    let ordering = Ordering::of(&api, query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
     let keys = WantedKeys::read(&api, &headers, &query)?;
     let filter = api.cluster().ledger(|ledger| Filter::new(&api, ledger, &query, &keys));
     let matches = |ledger: &Ledger, license: &Row| caller.sees(license.customer) && filter.matches(ledger, license);
     let show = |ledger: &Ledger, license: &Row| License::of(&api, ledger, license);
-    let sort = query.sort.map(|sort| (LicenseColumn::Sort(sort), query.order));
+    let sort = (query.sort.map(LicenseColumn::Sort), query.order);
     let source = filter.source(caller.customer()).await;
-    list_by(&api, source, query.limit, query.cursor.as_deref(), sort, matches, show).await
+    let page = list_by(&api, source, query.limit, query.cursor.as_deref(), sort, matches, show).await?;
+    Ok(ordering.marked(page))
 }
 
 /// Create a license. The response contains the license key, which the server does not store.
@@ -358,7 +364,11 @@ pub(crate) async fn create_license(
         None => (caller.derive(&api, "id"), caller.derive(&api, "license key")),
     };
     let id = LicenseId::from_bytes(id);
-    let key = LicenseKey::new(&terms.key_prefix, random);
+    let key = if terms.is_trial && new.reference.is_none() {
+        trial_key::after(api.lookup(), &terms.key_prefix, id, 0)
+    } else {
+        LicenseKey::new(&terms.key_prefix, random)
+    };
     let holder = api.cluster().ledger(|ledger| Some(ledger.license(id)?.customer));
     if let Some(holder) = holder.filter(|_| new.reference.is_some()) {
         if holder != terms.customer {
@@ -367,6 +377,10 @@ pub(crate) async fn create_license(
             return Err(ApiError::new(Code::AlreadyExists, detail));
         }
         return existing(&api, id, &key);
+    }
+    if holder.is_none() {
+        api.cluster()
+            .ledger(|ledger| require_current(ledger, "plan", terms.plan))?;
     }
     check_field(&new.entitlements.0, &Entitlements::new())?;
     let dates = NewDates {
@@ -418,6 +432,7 @@ struct Parts {
     plan: PlanId,
     customer: CustomerId,
     key_prefix: String,
+    is_trial: bool,
 }
 
 impl Parts {
@@ -430,6 +445,7 @@ impl Parts {
         Ok(Self {
             plan,
             customer,
+            is_trial: LicenseKind::of(ledger, plan) == LicenseKind::Trial,
             key_prefix: key_prefix.ok_or_else(|| ApiError::internal("a plan without a product"))?,
         })
     }

@@ -4,6 +4,7 @@ pub mod activation_ends;
 pub mod assignments;
 pub(crate) mod change;
 pub mod columns;
+pub mod conversions;
 pub mod dates;
 mod end_sessions;
 mod extend;
@@ -37,7 +38,6 @@ pub fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(temporary::end_extra_seats))
         .routes(routes!(temporary::end_previous_key))
         .routes(routes!(assignments::list_assignments))
-        .routes(routes!(assignments::assign_seat))
         .routes(routes!(assignments::unassign_seat))
         .routes(routes!(ghosts::list_ghosts))
 }

@@ -25,6 +25,7 @@ use utoipa::ToSchema;
 use super::end_sessions::wait_for_removal;
 use super::list::LicenseWithKey;
 use super::view::{named, view};
+use crate::catalogue::trial_key;
 
 /// The maximum number of attempts when the license is changed concurrently.
 const TRIES_MAX: usize = 8;
@@ -137,6 +138,9 @@ struct Rotation {
 impl Rotation {
     /// The key that replaces the one at `version`. Versions only increase, so a license never gets the same key twice.
     fn key(&self, api: &Api, prefix: &str, version: u32) -> LicenseKey {
+        if api.cluster().ledger(|ledger| ledger.is_trial(self.license)) {
+            return trial_key::after(api.lookup(), prefix, self.license, version);
+        }
         let of = [&self.license.as_bytes()[..], &version.to_be_bytes()].concat();
         LicenseKey::new(prefix, self.caller.derive_of(api, "license key", &of))
     }

@@ -10,6 +10,7 @@ use pasted::{LicenseKey, name};
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::counting::{Count, LicenseKind};
 use usher_api::http::counts::CountsBody;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
@@ -49,6 +50,9 @@ pub struct License {
     expires_at: Option<Timestamp>,
     #[serde(flatten)]
     dates: FurtherDates,
+    kind: LicenseKind,
+    /// What is scarce: its seats, or of its units the one with the smallest share left.
+    count: Count,
     /// The kind of its seats.
     seat: SeatKind,
     /// `true` for a trial without an account: its key is public, and each computer has its own end. Missing otherwise.
@@ -219,6 +223,8 @@ impl License {
             starts_at: Timestamp(license.starts_at),
             expires_at: license.expires_at.map(Timestamp),
             dates: FurtherDates::of(ledger, license),
+            kind: LicenseKind::of(ledger, plan.id),
+            count: Count::scarcest(ledger, license),
             seat: SeatKind::of(ledger, plan.id),
             trial: ledger.is_trial(license.id).then_some(true),
             billing: api.billing_of(ledger, license),

@@ -13,6 +13,7 @@ use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::Query;
 use usher_api::http::id::{self, Id};
+use usher_api::http::ordering::Ordering;
 use usher_api::http::page::{Limit, Page, ROWS_PER_LOCK, contains, fill, read_cursor};
 use usher_api::http::problem::ApiError;
 use usher_api::http::sort_key::{Order, SortKey, read_place};
@@ -37,7 +38,9 @@ pub(crate) struct SessionQuery {
     #[serde(default)]
     limit: Limit,
     /// The `next_cursor` of the previous page.
-    #[param(pattern = "^(hld_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]\\.|([0-9a-f]{2}){0,64}\\.)?[0-9]{1,19}$")]
+    #[param(
+        pattern = "^([0-9]{1,2}[ad]~)?(hld_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]\\.|([0-9a-f]{2}){0,64}\\.)?[0-9]{1,19}$"
+    )]
     cursor: Option<String>,
     /// Only sessions of this license.
     #[param(value_type = Option<id::LicenseId>)]
@@ -271,8 +274,10 @@ fn shown(ledger: &Ledger, session: &Row) -> Option<Session> {
 pub(crate) async fn list_sessions(
     State(api): State<Api>,
     caller: Caller,
-    Query(query): Query<SessionQuery>,
+    Query(mut query): Query<SessionQuery>,
 ) -> Result<Answer<Page<Session>>, ApiError> {
+    let (sort, order) = (query.sort.map(|sort| sort as u8), query.order.unwrap_or_default());
+    let ordering = Ordering::of(&api, sort, order, &mut query.cursor)?;
     let filter = SessionFilter::new(
         &caller,
         query.license,
@@ -280,11 +285,12 @@ pub(crate) async fn list_sessions(
         query.product.as_ref(),
         query.search.as_ref(),
     );
-    match (query.sort, query.license) {
+    let page = match (query.sort, query.license) {
         (None, Some(Id(license))) if query.order.is_none() => of_license(&api, &query, filter, license).await,
         (None | Some(SessionSort::Granted), None) => by_grant(&api, &query, filter).await,
         (sort, _) => in_order(&api, &query, filter, sort.unwrap_or(SessionSort::Granted)).await,
-    }
+    };
+    Ok(ordering.marked(page?))
 }
 
 async fn by_grant(

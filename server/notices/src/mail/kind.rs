@@ -48,6 +48,8 @@ pub enum Kind {
     UpdatesEnding,
     /// The updates of a license were renewed.
     UpdatesRenewed,
+    /// A named seat was assigned to the recipient.
+    SeatAssigned,
 }
 
 /// The fixed data of a kind.
@@ -61,7 +63,7 @@ pub(crate) struct Definition {
 }
 
 impl Kind {
-    pub const ALL: [Self; 19] = [
+    pub const ALL: [Self; 20] = [
         Self::Key,
         Self::TrialEnding,
         Self::Renewal,
@@ -74,6 +76,7 @@ impl Kind {
         Self::Ending,
         Self::Ended,
         Self::LicenseFull,
+        Self::SeatAssigned,
         Self::Invitation,
         Self::SignUp,
         Self::AccountExists,
@@ -104,6 +107,7 @@ impl Kind {
     pub(crate) const fn needs(self) -> Option<Feature> {
         match self {
             Self::Ending => Some(Feature::LicenseMails),
+            Self::SeatAssigned => Some(Feature::AssignmentNotices),
             Self::SignIn => Some(Feature::SignInLinks),
             Self::PurchaseFailed | Self::SeatsAdded | Self::UpdatesEnding | Self::UpdatesRenewed => {
                 Some(Feature::OneTimePurchases)
@@ -128,8 +132,11 @@ impl Kind {
     /// The variables that its wording can use.
     pub(crate) const fn variables(self) -> &'static [&'static str] {
         match self {
-            Self::Key | Self::Ended | Self::LicenseFull | Self::SeatsAdded => {
-                &["vendor", "customer", "product", "plan", "seats"]
+            Self::Key => &[
+                "vendor", "customer", "product", "plan", "seats", "includes", "counted", "advice",
+            ],
+            Self::Ended | Self::LicenseFull | Self::SeatsAdded | Self::SeatAssigned => {
+                &["vendor", "customer", "product", "plan", "seats", "includes", "counted"]
             }
             Self::TrialEnding
             | Self::Renewal
@@ -137,7 +144,9 @@ impl Kind {
             | Self::Cancelled
             | Self::Ending
             | Self::UpdatesEnding
-            | Self::UpdatesRenewed => &["vendor", "customer", "product", "plan", "seats", "date"],
+            | Self::UpdatesRenewed => &[
+                "vendor", "customer", "product", "plan", "seats", "includes", "counted", "date",
+            ],
             Self::Invitation => &["vendor", "customer", "date"],
             Self::AddressInUse | Self::PasswordReset | Self::SignIn | Self::PurchaseFailed => &["vendor", "customer"],
             Self::SignUp | Self::AccountExists | Self::Confirmation => &["vendor"],
@@ -149,8 +158,7 @@ impl Kind {
             Self::Key => Definition {
                 name: "key",
                 subject: "Your license key for {product}",
-                body: "Your license for {product} is ready.\n\nPlan: {plan}\nSeats: {seats}\n\nAnyone who has the key \
-                       can use your seats, so share it only with your team.",
+                body: "Your license for {product} is ready.\n\nPlan: {plan}\nIncludes: {includes}\n\n{advice}",
                 action: "Open your license",
             },
             Self::TrialEnding => Definition {
@@ -163,7 +171,7 @@ impl Kind {
             Self::Renewal => Definition {
                 name: "renewal",
                 subject: "{product} renews on {date}",
-                body: "Your subscription to {product} renews on {date}.\n\nPlan: {plan}\nSeats: {seats}\n\nYou can change \
+                body: "Your subscription to {product} renews on {date}.\n\nPlan: {plan}\nIncludes: {includes}\n\nYou can change \
                        or cancel it before that day.",
                 action: "Manage your subscription",
             },
@@ -189,9 +197,9 @@ impl Kind {
             },
             Self::LicenseFull => Definition {
                 name: "license_full",
-                subject: "Your team is running out of seats for {product}",
-                body: "Several times this week, people at {customer} could not start {product} because every seat was in \
-                       use.\n\nPlan: {plan}\nSeats: {seats}",
+                subject: "Your license for {product} is running out of {counted}",
+                body: "Several times this week, people at {customer} could not start {product}, because all {counted} of \
+                       the license were in use.\n\nPlan: {plan}\nIncludes: {includes}",
                 action: "See the usage",
             },
             Self::Invitation => Definition {
@@ -240,7 +248,7 @@ impl Kind {
             Self::Ending => Definition {
                 name: "ending",
                 subject: "Your license for {product} ends on {date}",
-                body: "Your license for {product} ends on {date}.\n\nPlan: {plan}\nSeats: {seats}\n\nTo keep using it \
+                body: "Your license for {product} ends on {date}.\n\nPlan: {plan}\nIncludes: {includes}\n\nTo keep using it \
                        after that day, contact us about a renewal.",
                 action: "Open your license",
             },
@@ -253,8 +261,8 @@ impl Kind {
             },
             Self::SeatsAdded => Definition {
                 name: "seats_added",
-                subject: "Your license for {product} has more seats",
-                body: "We received your payment for more seats.\n\nPlan: {plan}\nSeats: {seats}\n\nYour license key stays \
+                subject: "Your license for {product} has more {counted}",
+                body: "We received your payment for more {counted}.\n\nPlan: {plan}\nIncludes: {includes}\n\nYour license key stays \
                        the same.",
                 action: "Open your license",
             },
@@ -271,6 +279,13 @@ impl Kind {
                 body: "We received your payment. Your license includes the versions of {product} that are released until \
                        {date}.\n\nYour license key stays the same.",
                 action: "Open your license",
+            },
+            Self::SeatAssigned => Definition {
+                name: "seat_assigned",
+                subject: "You have a seat for {product}",
+                body: "{customer} has assigned a seat for {product} to you.\n\nSign in to {product} with this e-mail \
+                       address. If it asks for a license key, get that from your license administrator.",
+                action: "Open the license",
             },
             Self::SignIn => Definition {
                 name: "sign_in",

@@ -158,7 +158,7 @@ impl Scheduled for Message {
             _ if self.is_test => 0,
             _ if self.is_deferred() => RETRY_RANK,
             kind if self.is_manual_key || kind == Kind::Ending => BULK_RANK,
-            Kind::Invitation => 2,
+            Kind::Invitation | Kind::SeatAssigned => 2,
             kind if kind.is_requested() => 3,
             _ => LICENSE_RANK,
         }
@@ -256,7 +256,7 @@ impl Message {
     fn is_deferred(&self) -> bool {
         self.state == MailState::Queued
             && self.attempts > 0
-            && (self.kind.is_requested() || self.kind == Kind::Invitation)
+            && (self.kind.is_requested() || matches!(self.kind, Kind::Invitation | Kind::SeatAssigned))
     }
 
     /// Fails a deferred mail if the outbox has too many.

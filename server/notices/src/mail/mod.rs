@@ -26,4 +26,4 @@ pub(crate) mod template;
 pub use kind::Kind;
 pub use message::is_queued;
 pub use notice::{Mail, Notice, queue, queue_failed_purchase};
-pub use settings::{can_send, public_url};
+pub use settings::{can_send, portal_url, public_url};

@@ -4,6 +4,7 @@ use jiff::tz::TimeZone;
 use licensing::catalogue::Branding;
 use licensing::ledger::Ledger;
 use licensing::time::At;
+use usher_api::counting::{Count, LicenseKind, UNLIMITED};
 use usher_api::time_zone::{self, day};
 use usher_licenses::catalogue::activation::{Activation, KEY};
 
@@ -36,23 +37,25 @@ pub(crate) struct Letter {
 
 /// The activation text and the download link of a product.
 struct FirstSteps {
-    text: String,
+    /// `None` in a mail without a key.
+    text: Option<String>,
     /// The label and the address.
     download: Option<(String, String)>,
 }
 
 impl FirstSteps {
     fn of(ledger: &Ledger, message: &Message, key: Option<&str>) -> Option<Self> {
+        let has_key = message.kind == Kind::Key;
         if message.is_test {
-            return Some(Self {
-                text: "Enter this key in Example App.".to_owned(),
+            return has_key.then(|| Self {
+                text: Some("Enter this key in Example App.".to_owned()),
                 download: None,
             });
         }
         let product = ledger.product(ledger.plan(ledger.license(message.license?)?.plan)?.product)?;
         let activation = Activation::of(ledger, product.id);
-        Some(Self {
-            text: activation.text_for(product).replace(KEY, key.unwrap_or("YOUR-KEY")),
+        (has_key || activation.download_url.is_some()).then(|| Self {
+            text: has_key.then(|| activation.text_for(product).replace(KEY, key.unwrap_or("YOUR-KEY"))),
             download: activation
                 .download_url
                 .map(|url| (format!("Download {}", product.name), url)),
@@ -61,7 +64,8 @@ impl FirstSteps {
 
     fn text(&self) -> String {
         let download = self.download.iter().map(|(label, url)| format!("{label}:\n{url}"));
-        [self.text.clone()]
+        self.text
+            .clone()
             .into_iter()
             .chain(download)
             .collect::<Vec<_>>()
@@ -71,7 +75,8 @@ impl FirstSteps {
     fn html(&self) -> String {
         let download = self.download.as_ref();
         let download = download.map(|(label, url)| format!("<p><b>{}</b></p>", anchor(label, url)));
-        format!("<p>{}</p>{}", lines(&self.text), download.unwrap_or_default())
+        let text = self.text.as_ref().map(|text| format!("<p>{}</p>", lines(text)));
+        text.into_iter().chain(download).collect()
     }
 }
 
@@ -99,7 +104,7 @@ impl Letter {
                 values(ledger, message)
             },
             key: (kind == Kind::Key).then(|| key.to_owned()),
-            first_steps: (kind == Kind::Key)
+            first_steps: matches!(kind, Kind::Key | Kind::SeatAssigned)
                 .then(|| FirstSteps::of(ledger, message, secret))
                 .flatten(),
             link: if is_secret {
@@ -212,9 +217,35 @@ fn values(ledger: &Ledger, message: &Message) -> Vec<(&'static str, String)> {
     {
         values.push(("product", product.name.to_string()));
         values.push(("plan", plan.name.to_string()));
-        values.push(("seats", limit.seats().to_string()));
+        let (kind, seats) = (LicenseKind::of_seats(ledger, plan.id), limit.seats());
+        let number = (seats < UNLIMITED).then(|| seats.to_string());
+        let until = ledger.dates(license.id).updates_until;
+        let updates = until.map(|until| format!(", updates until {}", day(until, &TimeZone::UTC)));
+        values.extend([
+            ("seats", number.unwrap_or_else(|| "unlimited".to_owned())),
+            (
+                "includes",
+                Count::included(ledger, license) + &updates.unwrap_or_default(),
+            ),
+            ("counted", kind.seats().to_owned()),
+            ("advice", key_advice(kind).to_owned()),
+        ]);
     }
     values
+}
+
+/// What the holder of a key must know about it.
+const fn key_advice(kind: LicenseKind) -> &'static str {
+    match kind {
+        LicenseKind::Floating | LicenseKind::Units => {
+            "Anyone who has the key can use your license, so share it only with your team."
+        }
+        LicenseKind::Named => {
+            "Each person needs the key and an assigned seat. You assign seats on the page of your license."
+        }
+        LicenseKind::Activation => "Use the key only on your own computers. You can move it to another one later.",
+        LicenseKind::Trial => "With this key, each computer gets one trial.",
+    }
 }
 
 fn examples(date: At) -> Vec<(&'static str, String)> {
@@ -223,6 +254,9 @@ fn examples(date: At) -> Vec<(&'static str, String)> {
         ("product", "Example App"),
         ("plan", "Pro"),
         ("seats", "10"),
+        ("includes", "10 seats"),
+        ("counted", "seats"),
+        ("advice", key_advice(LicenseKind::Floating)),
         ("date", &day(date, &TimeZone::UTC).to_string()),
     ];
     values.map(|(name, value)| (name, value.to_owned())).into()

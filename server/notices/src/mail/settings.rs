@@ -2,6 +2,7 @@
 
 use licensing::document::Collection;
 use licensing::id::ClusterId;
+use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, ONLY, Stored};
@@ -84,4 +85,15 @@ pub fn public_url(ledger: &Ledger) -> String {
     let first = ledger.nodes().find(|node| node.removed_at.is_none());
     let url = configured.or_else(|| first.map(|node| node.api_url.to_string()));
     url.unwrap_or_default().trim_end_matches('/').to_owned()
+}
+
+/// Where a license is renewed if its product has no page for that: in the portal, or for a trial in the shop. A site has
+/// no such page, because its licenses come from its vendor.
+pub fn portal_url(ledger: &Ledger, license: LicenseId) -> Option<String> {
+    let base = Some(public_url(ledger)).filter(|base| ledger.site().is_none() && !base.is_empty())?;
+    Some(if ledger.is_trial(license) {
+        format!("{base}/buy")
+    } else {
+        format!("{base}/portal/licenses/{license}")
+    })
 }

@@ -68,6 +68,12 @@ pub enum EventType {
     /// All of a unit was in use, or a user was refused because too little was free; at most once per license, unit and hour.
     #[serde(rename = "license.unit_limit_reached")]
     LicenseUnitLimitReached,
+    /// A named seat was assigned.
+    #[serde(rename = "seat.assigned")]
+    SeatAssigned,
+    /// A named seat was unassigned.
+    #[serde(rename = "seat.unassigned")]
+    SeatUnassigned,
 }
 
 impl EventType {
@@ -75,6 +81,7 @@ impl EventType {
     pub const fn needs(self) -> Feature {
         match self {
             Self::ActivationCreated | Self::ActivationEnded | Self::LicenseUnitLimitReached => Feature::SeatEvents,
+            Self::SeatAssigned | Self::SeatUnassigned => Feature::AssignmentNotices,
             _ => Feature::Documents,
         }
     }

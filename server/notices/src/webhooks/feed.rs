@@ -145,7 +145,7 @@ async fn read_audit(worker: &Worker, range: Range<u64>, found: &mut Vec<Found>) 
                     number: leaf.seq.get(),
                 });
             let all = Occurrence::of(&leaf).into_iter().chain(near_end(&leaf)).chain(by_plan);
-            let all = all.chain(Occurrence::of_units(&leaf));
+            let all = all.chain(Occurrence::of_parts(&leaf));
             let new = all.filter(|occurrence| seen.insert(occurrence.clone()));
             found.extend(new.map(|occurrence| (occurrence, leaf.at, Some(leaf.index))));
             // One change of a plan can concern every license.

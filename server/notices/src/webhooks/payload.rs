@@ -11,6 +11,7 @@ use licensing::sharing::Counter;
 use licensing::time::Hour;
 use serde_json::{Value, json};
 use usher_api::Timestamp;
+use usher_api::counting::{Count, LicenseKind};
 use usher_licenses::catalogue::license_status::Status;
 
 use super::event::{Event, EventType};
@@ -22,6 +23,8 @@ pub(super) enum Subject {
     Customer(CustomerId),
     /// A unit of a license.
     Unit(LicenseId, Arc<str>),
+    /// The named seat of an address.
+    Seat(LicenseId, Arc<str>),
     /// With the cause of its end, if it has ended.
     Activation(LicenseId, ActivationNo, Option<&'static str>),
 }
@@ -94,9 +97,14 @@ impl Occurrence {
         Some(Self { kind, subject, number })
     }
 
-    /// The units whose limit an audit record shows to be reached. Requests that wait are not refused, so a grant of the
-    /// last of a unit counts too.
-    pub(super) fn of_units(leaf: &LeafV1) -> Vec<Self> {
+    /// What an audit record shows about the units and named seats of a license. Requests that wait are not refused, so a
+    /// grant of the last of a unit counts as reaching its limit.
+    pub(super) fn of_parts(leaf: &LeafV1) -> Vec<Self> {
+        let seat = |kind, license: &LicenseId, email: &Arc<str>| Self {
+            kind,
+            subject: Subject::Seat(*license, Arc::clone(email)),
+            number: leaf.seq.get(),
+        };
         let reached = |license: &LicenseId, unit: &Arc<str>| Self {
             kind: EventType::LicenseUnitLimitReached,
             subject: Subject::Unit(*license, Arc::clone(unit)),
@@ -116,6 +124,12 @@ impl Occurrence {
                 let full = units.iter().filter(|used| used.in_use >= used.amount);
                 full.map(|used| reached(license, &used.unit)).collect()
             }
+            AuditEvent::Changed {
+                command: Command::AssignSeat { license, email, .. },
+            } => vec![seat(EventType::SeatAssigned, license, email)],
+            AuditEvent::Changed {
+                command: Command::UnassignSeat { license, email, .. },
+            } => vec![seat(EventType::SeatUnassigned, license, email)],
             _ => Vec::new(),
         }
     }
@@ -128,6 +142,11 @@ impl Occurrence {
                 let mut data = license(ledger, id)?;
                 data["unit"] = json!(&*unit);
                 (format!("{id} {unit}"), data)
+            }
+            Subject::Seat(id, email) => {
+                let mut data = license(ledger, id)?;
+                data["email"] = json!(&*email);
+                (id.to_string(), data)
             }
             Subject::Customer(id) => (id.to_string(), customer(ledger, id)?),
             Subject::Activation(license, no, cause) => (no.name(), activation(ledger, license, no, cause)?),
@@ -157,6 +176,8 @@ fn license(ledger: &Ledger, id: LicenseId) -> Option<Value> {
         "customer_reference": ledger.customer(license.customer)?.reference,
         "product": ledger.product(plan.product)?.code,
         "plan": plan.code,
+        "kind": LicenseKind::of(ledger, plan.id),
+        "includes": Count::included(ledger, license),
         "seats": ledger.seat_limit(license)?.seats(),
         "status": Status::of(ledger, license),
         "starts_at": Timestamp(license.starts_at),
@@ -177,8 +198,11 @@ fn license(ledger: &Ledger, id: LicenseId) -> Option<Value> {
 }
 
 fn activation(ledger: &Ledger, license: LicenseId, no: ActivationNo, cause: Option<&str>) -> Option<Value> {
+    let row = ledger.activation(license, no);
     Some(json!({
         "id": no.name(),
+        "name": row.and_then(|row| row.client.as_ref()?.hostname.as_deref()),
+        "trial_ends_at": row.and_then(|row| row.trial_ends_at).map(Timestamp),
         "license": license.to_string(),
         "customer": ledger.license(license)?.customer.to_string(),
         "trial": ledger.is_trial(license),

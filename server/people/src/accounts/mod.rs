@@ -1,6 +1,7 @@
 //! Accounts of people, sign-in, and tokens.
 
 pub(crate) mod api_tokens;
+mod assign;
 mod browser;
 mod change;
 pub(crate) mod identity_providers;
@@ -41,6 +42,7 @@ pub fn routes() -> OpenApiRouter<PeopleApi> {
             person::remove_person
         ))
         .routes(routes!(invitations::invite_person))
+        .routes(routes!(assign::assign_seat))
         .routes(routes!(person::end_logins))
         .routes(routes!(person::unlink_identities))
         .routes(routes!(

@@ -12,6 +12,7 @@ use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::auth::role::RoleName;
 use usher_api::http::extract::Query;
+use usher_api::http::ordering::Ordering;
 use usher_api::http::page::{Limit, Page, contains};
 use usher_api::http::problem::ApiError;
 use usher_api::http::sort_key::{Order, SortKey};
@@ -33,7 +34,7 @@ pub(crate) struct PersonQuery {
     #[serde(default)]
     limit: Limit,
     /// The `next_cursor` of the previous page.
-    #[param(pattern = "^(([0-9a-f]{2}){0,64}\\.)?per_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
+    #[param(pattern = "^([0-9]{1,2}[ad]~)?(([0-9a-f]{2}){0,64}\\.)?per_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$")]
     cursor: Option<String>,
     /// The sort field; default: id. With `sort`, the response has a `total`.
     sort: Option<PersonSort>,
@@ -141,11 +142,13 @@ impl PersonQuery {
 pub(crate) async fn list_people(
     State(api): State<PeopleApi>,
     caller: Caller,
-    Query(query): Query<PersonQuery>,
+    Query(mut query): Query<PersonQuery>,
 ) -> Result<Answer<Page<Person>>, ApiError> {
+    let ordering = Ordering::of(&api, query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
     let matches = |ledger: &Ledger, person: &Row| caller.sees_person(person) && query.matches(ledger, person);
     let show = |ledger: &Ledger, person: &Row| Some(Person::of(ledger, person));
-    let sort = query.sort.map(|sort| (PersonColumn::Sort(sort), query.order));
+    let sort = (query.sort.map(PersonColumn::Sort), query.order);
     let source = query.source(&api, caller.customer()).await;
-    list_by(&api, source, query.limit, query.cursor.as_deref(), sort, matches, show).await
+    let page = list_by(&api, source, query.limit, query.cursor.as_deref(), sort, matches, show).await?;
+    Ok(ordering.marked(page))
 }

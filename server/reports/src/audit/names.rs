@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use licensing::id::{CustomerId, LicenseId, PlanId};
+use licensing::id::{ActivationNo, CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
 use serde_json::{Value, json};
 use usher_api::Api;
 
 use super::record::Record;
+use crate::refusals::cause::{Cause, kind_of};
 
 /// The commands with which billing makes a license follow its subscription.
 const BILLING_COMMANDS: [&str; 6] = [
@@ -26,6 +27,9 @@ pub(super) fn add(api: &Api, ledger: &Ledger, records: &mut [Record]) {
             name_of(ledger, &record.actor).or_else(|| is_by_stripe(api, ledger, record).then(|| "Stripe".to_owned()));
         let about = record.license.as_ref().or(record.subject.as_ref());
         record.about_name = about.and_then(|id| name_of(ledger, id));
+        record.title =
+            (record.refused.as_ref()).map(|(id, rejection)| Cause::of(kind_of(ledger, *id), rejection).title());
+        record.host = record.host.take().or_else(|| extended_computer(ledger, record));
         for change in &mut record.changes {
             for value in change.before.iter_mut().chain([&mut change.after]) {
                 match change.field.as_str() {
@@ -36,6 +40,21 @@ pub(super) fn add(api: &Api, ledger: &Ledger, records: &mut [Record]) {
             }
         }
     }
+}
+
+/// The name of the computer whose trial a record extends. Its reason begins with the computer's id.
+fn extended_computer(ledger: &Ledger, record: &Record) -> Option<String> {
+    let no = ActivationNo::from_name(record.reason.as_ref()?.split(' ').next()?)?;
+    let license = record.license.as_ref().or(record.subject.as_ref())?.parse().ok()?;
+    Some(
+        ledger
+            .activation(license, no)?
+            .client
+            .as_ref()?
+            .hostname
+            .as_deref()?
+            .to_owned(),
+    )
 }
 
 /// Billing acts in the name of the cluster, so its records do not name Stripe themselves.

@@ -10,6 +10,7 @@ use licensing::catalogue::OldKey;
 use licensing::command::{About, Command};
 use licensing::history::SetRetention;
 use licensing::id::{ActivationNo, LicenseId};
+use licensing::outcome::Rejection;
 use licensing::people::{AllowUserToken, UserTokenStep};
 use licensing::sharing::Counts;
 use serde::{Deserialize, Serialize};
@@ -59,7 +60,7 @@ pub(crate) struct Record {
     pub(super) holder: Option<String>,
     /// The host name that the client reported.
     #[serde(skip_serializing_if = "Option::is_none")]
-    host: Option<String>,
+    pub(super) host: Option<String>,
     /// The user of the session.
     #[serde(skip_serializing_if = "Option::is_none")]
     user: Option<SessionUser>,
@@ -75,9 +76,15 @@ pub(crate) struct Record {
     /// The code of the refusal.
     #[serde(skip_serializing_if = "Option::is_none")]
     code: Option<&'static str>,
+    /// For a refused acquire: what happened, as in the list of refusals.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) title: Option<String>,
+    /// What that is made of.
+    #[serde(skip)]
+    pub(super) refused: Option<(LicenseId, Rejection)>,
     /// The reason, as given by the operator or the ledger.
     #[serde(skip_serializing_if = "Option::is_none")]
-    reason: Option<String>,
+    pub(super) reason: Option<String>,
     /// The identity provider of the account.
     #[serde(skip_serializing_if = "Option::is_none")]
     provider: Option<String>,
@@ -163,6 +170,8 @@ impl Record {
             in_use: None,
             cause: None,
             code: None,
+            title: None,
+            refused: None,
             reason: None,
             provider: None,
             customer: None,
@@ -237,6 +246,7 @@ impl Record {
                 holder: holder.map(|id| id.to_string()),
                 code: Some(rejection.code()),
                 reason: Some(rejection.to_string()),
+                refused: license.map(|license| (license, rejection)),
                 ..self
             },
             AuditEvent::Identified {

@@ -10,7 +10,9 @@ use usher_api::http::extract::{InPath, Query};
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::{Timestamp, since};
+use usher_licenses::licenses::conversions::Conversion;
 use usher_licenses::licenses::view::named;
+use usher_node::documents;
 use utoipa::ToSchema;
 
 use super::body::date;
@@ -28,6 +30,9 @@ pub(crate) struct ActivationsByDay {
     license: id::LicenseId,
     /// The start of the retained history; `null` if none was deleted. Earlier days are left out.
     kept_from: Option<Timestamp>,
+    /// For a trial: the licenses that were first used in the period on a computer that had it. Missing otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    converted: Option<usize>,
     /// The days in UTC, in order.
     days: Vec<ActivationDay>,
 }
@@ -149,7 +154,11 @@ pub(super) async fn get_activations_by_day(
         });
     let mut days: Vec<_> = newest_first.collect();
     days.reverse();
+    let is_trial = api.cluster().ledger(|ledger| ledger.is_trial(license));
+    let conversions = || documents::each::<Conversion>(api.cluster(), None).map(|stored| stored.value);
+    let is_counted = |conversion: &Conversion| conversion.trial == license && (from..=to).contains(&conversion.at);
     let body = ActivationsByDay {
+        converted: is_trial.then(|| conversions().filter(is_counted).count()),
         license: Id(license),
         kept_from: since(kept_from),
         days,

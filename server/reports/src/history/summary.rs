@@ -14,6 +14,7 @@ use serde::Serialize;
 use tokio::task::coop::consume_budget;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::counting::{Count, LicenseKind, Total, Totals};
 use usher_api::http::extract::NoQuery;
 use usher_api::http::id::{self, Id};
 use usher_api::http::page::ROWS_PER_LOCK;
@@ -25,6 +26,7 @@ use usher_licenses::licenses::view::License;
 use utoipa::ToSchema;
 
 use super::past_hours::{HOURS_KEPT, Sum, Sums};
+use crate::refusals::tally::{CommonRefusal, most_common};
 use crate::state::ReportsApi;
 
 /// How long a call waits while past hours are being read. `counted_from` shows whether they are included.
@@ -44,7 +46,10 @@ pub(crate) struct Summary {
     all: Figures,
     /// The figures of each product with licenses.
     products: Vec<ProductFigures>,
+    /// Active licenses that expire soon, except those that a subscription renews.
     ending: Ending,
+    /// Active licenses whose updates end soon.
+    updates_ending: Ending,
     refusals: Refusals,
     /// The start of the past hours that are included in peaks and refusals. `null` until this node has read them.
     counted_from: Option<Timestamp>,
@@ -57,8 +62,14 @@ pub(crate) struct Figures {
     licenses: u64,
     /// The number of active licenses.
     usable: u64,
-    /// The number of active licenses with all seats in use.
+    /// The number of active licenses with all floating seats, or all of a unit, in use.
     full: u64,
+    /// What the active licenses count.
+    totals: Vec<Total>,
+    #[serde(skip)]
+    sums: Totals,
+    /// The number of tickets in queues.
+    waiting: u64,
     /// The total seat limit of the active licenses.
     limit: u64,
     /// The number of seats in use.
@@ -85,7 +96,7 @@ pub(crate) struct ProductFigures {
     figures: Figures,
 }
 
-/// Active licenses that expire soon, except those that a subscription renews.
+/// Licenses with an end that is near.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Ending {
     /// Within 30 days.
@@ -94,7 +105,7 @@ pub(crate) struct Ending {
     days_60: u64,
     /// Within 90 days.
     days_90: u64,
-    /// The licenses that expire first.
+    /// Those with the first ends.
     next: Vec<License>,
 }
 
@@ -104,6 +115,8 @@ pub(crate) struct Refusals {
     total: u64,
     /// The number per reason.
     by_reason: BTreeMap<&'static str, u64>,
+    /// The causes of the latest 500, in words for the kinds of their licenses, the most common first.
+    most: Vec<CommonRefusal>,
     /// Further refusals that were only counted, because their licenses had used their budgets of recorded refusals.
     counted: u64,
 }
@@ -116,6 +129,9 @@ struct Gathered {
     open: Sums,
     /// Active licenses with their expiry, earliest first.
     ending: Vec<(At, LicenseId)>,
+    /// The same with the coming end of their updates.
+    updates_ending: Vec<(At, LicenseId)>,
+    totals: Totals,
 }
 
 impl Gathered {
@@ -124,6 +140,11 @@ impl Gathered {
         let Some(seats) = ledger.seats_of(license) else { return };
         let figures = self.products.entry(plan.product).or_default();
         figures.licenses += 1;
+        let is_active = Status::of(ledger, license) == Status::Active;
+        for count in is_active.then(|| Count::all(ledger, license)).iter().flatten() {
+            figures.sums.add(count);
+            self.totals.add(count);
+        }
         // The seats of a trial are only its room.
         if ledger.is_trial(license.id) {
             return;
@@ -131,10 +152,18 @@ impl Gathered {
         figures.in_use += u64::from(seats.in_use);
         figures.sessions += u64::from(seats.sessions);
         figures.ghosts += u64::from(seats.ghosts);
-        if Status::of(ledger, license) == Status::Active {
+        figures.waiting += u64::from(ledger.waiting(license.id));
+        if is_active {
+            let until = ledger
+                .dates(license.id)
+                .updates_until
+                .filter(|until| *until > ledger.at());
+            self.updates_ending.extend(until.map(|until| (until, license.id)));
             figures.usable += 1;
             figures.limit += u64::from(seats.limit);
-            figures.full += u64::from(seats.in_use >= seats.limit);
+            // Computers and named seats are bought to be taken.
+            let is_shared = LicenseKind::of_seats(ledger, plan.id) == LicenseKind::Floating;
+            figures.full += u64::from(is_shared && Count::scarcest(ledger, license).is_full());
             self.ending.extend(license.expires_at.map(|end| (end, license.id)));
         }
         if let Some(hour) = ledger.usage_open(license.id) {
@@ -163,8 +192,10 @@ pub(crate) async fn get_summary(
         let of_product = |(hour, product): &(Hour, ProductId)| (product == id).then_some(*hour);
         let hours = sums.iter().filter_map(|(key, sum)| Some((of_product(key)?, sum.peak)));
         set_peaks(figures, at, &hours.collect::<Vec<_>>());
+        figures.totals = figures.sums.list();
         all.add(figures);
     }
+    all.totals = gathered.totals.list();
     let mut by_hour: BTreeMap<Hour, u64> = BTreeMap::new();
     for ((hour, _), sum) in &sums {
         *by_hour.entry(*hour).or_default() += sum.peak;
@@ -188,8 +219,12 @@ pub(crate) async fn get_summary(
         at: Timestamp(at),
         all,
         products,
-        ending: ending(&api, at, &gathered.ending).await,
-        refusals: refusals(&api, &sums, at).await,
+        ending: ending(&api, at, &gathered.ending, |ledger, license| {
+            api.renews(ledger, license)
+        })
+        .await,
+        updates_ending: ending(&api, at, &gathered.updates_ending, |_, _| false).await,
+        refusals: refusals(&api, &sums, at).await?,
         counted_from: counted_from.map(Timestamp),
     }))
 }
@@ -213,6 +248,7 @@ async fn gather(api: &Api) -> Gathered {
         tokio::task::yield_now().await;
     }
     gathered.ending.sort_unstable();
+    gathered.updates_ending.sort_unstable();
     gathered
 }
 
@@ -245,7 +281,7 @@ fn set_peaks(figures: &mut Figures, at: At, hours: &[(Hour, u64)]) {
     figures.peak_30_days = since(now.saturating_sub(HOURS_KEPT));
 }
 
-async fn refusals(api: &Api, sums: &Sums, at: At) -> Refusals {
+async fn refusals(api: &Api, sums: &Sums, at: At) -> Result<Refusals, ApiError> {
     let first = Hour::of(at).get().saturating_sub(23);
     let days = api.tally().since(api.cluster(), Hour::new(first)).await;
     let counts = days.iter().flat_map(|day| &day.counts);
@@ -259,16 +295,21 @@ async fn refusals(api: &Api, sums: &Sums, at: At) -> Refusals {
             *refusals.by_reason.entry(Refusal::name(*reason)).or_default() += count;
         }
     }
-    refusals
+    if refusals.total > 0 {
+        refusals.most = most_common(api, begin(first)).await?;
+    }
+    Ok(refusals)
 }
 
-async fn ending(api: &Api, at: At, expiring: &[(At, LicenseId)]) -> Ending {
+async fn ending(api: &Api, at: At, expiring: &[(At, LicenseId)], renews: impl Fn(&Ledger, &Row) -> bool) -> Ending {
     let after = |days: u64| at.after(Span::from_ms(days * DAY.ms()));
     let mut ending = Vec::new();
     for &(end, id) in &expiring[..expiring.partition_point(|(end, _)| *end <= after(90))] {
         // The ledger is locked for one license at a time, because its subscription must be decoded.
-        let renews = |ledger: &Ledger| ledger.license(id).is_some_and(|license| api.renews(ledger, license));
-        if !api.cluster().ledger(renews) {
+        if !api
+            .cluster()
+            .ledger(|ledger| ledger.license(id).is_some_and(|license| renews(ledger, license)))
+        {
             ending.push((end, id));
         }
         consume_budget().await;
@@ -295,5 +336,6 @@ impl Figures {
         self.in_use += other.in_use;
         self.sessions += other.sessions;
         self.ghosts += other.ghosts;
+        self.waiting += other.waiting;
     }
 }

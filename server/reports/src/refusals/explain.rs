@@ -5,7 +5,6 @@
 
 use axum::extract::State;
 use licensing::audit::Topic;
-use licensing::catalogue::HolderPolicy;
 use licensing::history::Refusal as Reason;
 use licensing::ledger::Ledger;
 use licensing::time::Span;
@@ -13,19 +12,21 @@ use serde::{Deserialize, Serialize};
 use storage::checkpoint::{Order, StateFile};
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
+use usher_api::counting::{Count, LicenseKind};
 use usher_api::http::code::Code;
 use usher_api::http::extract::Json;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use usher_api::http::time::Timestamp;
-use usher_licenses::catalogue::license_status::Status;
 use usher_licenses::refusal_link::{LinkFacts, beginning};
 use utoipa::ToSchema;
 
+use super::advice::for_user;
+use super::cause::{Cause, kind_of};
 use super::link_text::RefusalLinkText;
-use super::sharing::{Lack, UnitNow, next_for_users};
-use super::{RefusalId, RefusalNo, RefusalReason, Refused, SeatsNow, is_person, walk};
+use super::sharing::{Lack, UnitNow};
+use super::{RefusalId, RefusalNo, RefusalReason, Refused, SeatsNow, now, walk};
 use crate::history::license_history::held_at;
 
 /// The maximum number of records that are read for one request.
@@ -46,6 +47,12 @@ pub(crate) struct ExplainRequest {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Explanation {
     reason: RefusalReason,
+    /// What happened, in words for the kind of its license.
+    title: String,
+    /// The kind of its license's seats.
+    kind: LicenseKind,
+    /// What the license counts of its seats now.
+    count: Count,
     /// The time of the refusal.
     at: Timestamp,
     /// The license, whose page in the portal shows its team who holds the seats.
@@ -113,6 +120,10 @@ pub(super) async fn explain_refusal(
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
     let kept_from = api.cluster().ledger(Ledger::kept_from).sessions;
     let refused = find(file, &facts).await?.filter(|refused| refused.at >= kept_from);
+    let kind = api.cluster().ledger(|ledger| kind_of(ledger, facts.license));
+    let rejection = refused.as_ref().map(|refused| &refused.rejection);
+    let of_link = || Cause::of_reason(kind, facts.reason, (facts.limit, facts.in_use));
+    let cause = rejection.map_or_else(of_link, |rejection| Cause::of(kind, rejection));
     let (mut oldest, mut tries) = (None, None);
     if let Some(refused) = &refused {
         let turn = api.read_turn(customer).await?;
@@ -123,7 +134,7 @@ pub(super) async fn explain_refusal(
         let own = |held: &usher_analytics::history::Held| match facts.reason {
             Reason::HolderLimit => held.holder == refused.holder,
             Reason::NotAssigned | Reason::UnitLimit | Reason::RuleLimit | Reason::DeniedByRule => false,
-            _ => true,
+            _ => kind.has_sessions(),
         };
         oldest = held
             .iter()
@@ -131,35 +142,34 @@ pub(super) async fn explain_refusal(
             .filter_map(|(held, _)| held.since)
             .min();
     }
-    let has_address = refused.as_ref().is_none_or(|refused| refused.email().is_some());
     let show = |ledger: &Ledger| {
         let license = ledger.license(facts.license)?;
         let plan = ledger.plan(license.plan)?;
         let product = ledger.product(plan.product)?;
-        let now = SeatsNow::of(ledger, facts.license)?;
-        let rejection = refused.as_ref().map(|refused| &refused.rejection);
         let unit_now = rejection.and_then(|rejection| UnitNow::of(ledger, facts.license, rejection));
-        let status = Status::of(ledger, license);
-        let for_units = rejection
-            .filter(|_| status == Status::Active)
-            .and_then(|rejection| next_for_users(rejection, unit_now));
+        let lack = rejection.map(Lack::of).unwrap_or_default();
+        let state = now(ledger, facts.license, cause, unit_now.zip(lack.wanted))?;
+        let has_end = facts.has_end() && cause != Cause::ComputersActivated;
         Some(Explanation {
             reason: facts.reason.into(),
+            title: cause.title(),
+            kind,
+            count: Count::of_seats(ledger, license),
             at: Timestamp(facts.at),
             license: Id(facts.license),
             product: product.name.to_string(),
             plan: plan.name.to_string(),
             limit: facts.limit,
             in_use: facts.in_use,
-            lack: rejection.map(Lack::of).unwrap_or_default(),
+            lack,
             oldest_since: oldest.map(Timestamp),
-            free_by: facts.has_end().then(|| Timestamp(facts.at.after(facts.retry_after))),
+            free_by: has_end.then(|| Timestamp(facts.at.after(facts.retry_after))),
             tries,
             refusal: refused.as_ref().map(|refused| Id(RefusalNo(refused.index))),
-            now,
+            now: SeatsNow::of(ledger, facts.license)?,
             unit_now,
             renewal_url: product.renewal_url.as_deref().map(str::to_owned),
-            next: for_units.unwrap_or_else(|| next(&facts, now, status, plan.terms.holder, has_address)),
+            next: for_user(cause, Some(state)),
             server_time: Timestamp(ledger.at()),
         })
     };
@@ -198,77 +208,4 @@ async fn find(file: &StateFile, facts: &LinkFacts) -> Result<Option<Refused>, Ap
     let earlier = walk::read(file, &topics, 0..behind, Order::NewestFirst).await?;
     let remembered = |refused: &Refused| facts.at.since(refused.at).ms() <= 2 * licensing::time::REMEMBERED_FOR.ms();
     Ok(earlier.into_iter().take_while(remembered).find(is_it))
-}
-
-/// What a user without a seat can do.
-fn next(facts: &LinkFacts, now: SeatsNow, status: Status, holder: HolderPolicy, has_address: bool) -> Vec<String> {
-    let mut next = Vec::new();
-    let unusable = match status {
-        Status::Active => None,
-        Status::Suspended => Some("The license is suspended"),
-        Status::Revoked => Some("The license has been revoked"),
-        Status::Expired => Some("The license has expired"),
-        Status::NotStarted => Some("The license has not started yet"),
-    };
-    if let Some(unusable) = unusable {
-        next.push(format!(
-            "{unusable}. Ask your license administrator; free seats cannot be used until this is resolved."
-        ));
-        return next;
-    }
-    if now.limit == 0 {
-        next.push("The license has no seats. Ask your license administrator to add some.".to_owned());
-        return next;
-    }
-    let free = now.free();
-    match facts.reason {
-        Reason::NotAssigned if !has_address => {
-            next.push(
-                "Seats are assigned to e-mail addresses, and your account has no confirmed one. Confirm your address, or \
-                 sign in with another account."
-                    .to_owned(),
-            );
-            next.push("If you are refused again, ask your license administrator to assign you a seat.".to_owned());
-            return next;
-        }
-        Reason::NotAssigned => {
-            next.push("Ask your license administrator to assign a seat to your e-mail address.".to_owned());
-            next.push(if facts.in_use < facts.limit {
-                "An unassigned seat was available when you were refused.".to_owned()
-            } else {
-                "All seats are assigned: one must be unassigned first, or more seats bought.".to_owned()
-            });
-            next.push("Then sign in with this address and start the application again.".to_owned());
-            return next;
-        }
-        Reason::DeniedByRule => return vec!["Ask your license administrator to change the rule.".to_owned()],
-        Reason::RuleLimit | Reason::UnitLimit => {
-            next.push("Wait until another session has ended and start the application again, or use less.".to_owned());
-            next.push("If this happens often, ask your license administrator to raise the limit.".to_owned());
-            return next;
-        }
-        Reason::GhostLimit => {
-            next.push("Reconnect one of the offline devices and close the application on it.".to_owned());
-        }
-        Reason::HolderLimit if is_person(holder) => {
-            next.push("Close another copy of the application, on this device or another one.".to_owned());
-        }
-        Reason::HolderLimit => {
-            next.push("Close another copy of the application on this device.".to_owned());
-        }
-        _ if free > 0 => {
-            let seats = if free == 1 {
-                "A seat is".to_owned()
-            } else {
-                format!("{free} seats are")
-            };
-            next.push(format!("{seats} free now: start the application again."));
-        }
-        _ => {
-            next.push("Close the application on another device; its seat is then free immediately.".to_owned());
-            next.push("Or wait until a seat is free and start it again.".to_owned());
-        }
-    }
-    next.push("If this happens often, ask your license administrator for more seats.".to_owned());
-    next
 }

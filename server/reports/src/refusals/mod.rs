@@ -2,10 +2,14 @@
 //!
 //! A refused application tries again. Attempts of one holder within ten minutes of each other are therefore one row.
 
+mod advice;
+pub(crate) mod cause;
 mod explain;
+mod help;
 mod link_text;
 mod list;
 mod sharing;
+pub(crate) mod tally;
 mod view;
 mod walk;
 
@@ -14,7 +18,6 @@ use std::str::FromStr;
 use std::sync::Arc;
 
 use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord};
-use licensing::catalogue::HolderPolicy;
 use licensing::history::Refusal as Reason;
 use licensing::id::{HolderKey, LicenseId, decode_base32, encode_base32};
 use licensing::ledger::Ledger;
@@ -22,14 +25,18 @@ use licensing::outcome::Rejection;
 use licensing::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
+use usher_api::counting::{Count, LicenseKind};
 use usher_api::http::id::{self, Documented, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
+use usher_licenses::catalogue::license_status::Status;
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use sharing::Lack;
+use advice::Now;
+use cause::{Cause, kind_of};
+use sharing::{Lack, UnitNow};
 use walk::Row;
 
 /// The routes of this subject.
@@ -37,6 +44,7 @@ pub fn routes() -> OpenApiRouter<Api> {
     OpenApiRouter::default()
         .routes(routes!(list::list_refusals))
         .routes(routes!(explain::explain_refusal))
+        .routes(routes!(help::list_refusal_help))
         .routes(routes!(view::get_refusal))
 }
 
@@ -201,13 +209,15 @@ impl Refused {
             Rejection::GhostLimitReached {
                 limit, in_use, ghosts, ..
             } => Some((limit, in_use + ghosts)),
+            Rejection::SeatNotAssigned { seats, assigned, .. } => Some((seats, assigned)),
             _ => None,
         }
     }
 
-    /// When the next seat would have become free at the latest.
-    fn free_by(&self) -> Option<At> {
+    /// When the next seat would have become free at the latest. A computer keeps its seat.
+    fn free_by(&self, kind: LicenseKind) -> Option<At> {
         match self.rejection {
+            Rejection::SeatLimitReached { .. } if !kind.has_sessions() => None,
             Rejection::SeatLimitReached { retry_after, .. }
             | Rejection::GhostLimitReached { retry_after, .. }
             | Rejection::HolderLimitReached { retry_after, .. } => Some(self.at.after(retry_after)),
@@ -222,6 +232,10 @@ pub(crate) struct Refusal {
     /// The id of the latest attempt.
     id: RefusalId,
     reason: RefusalReason,
+    /// What happened, in words for the kind of its license.
+    title: String,
+    /// The kind of its license's seats.
+    kind: LicenseKind,
     /// The code in the answer to the client.
     code: &'static str,
     license: id::LicenseId,
@@ -246,7 +260,8 @@ pub(crate) struct Refusal {
     at: Timestamp,
     /// The number of attempts.
     tries: u64,
-    /// The limit that was reached, as of the latest attempt.
+    /// The limit that was reached, as of the latest attempt. If no seat was assigned: the seats, with the assigned ones as
+    /// `in_use`.
     limit: Option<u32>,
     /// How much of it was in use.
     in_use: Option<u32>,
@@ -262,10 +277,12 @@ impl Refusal {
         let plan = ledger.plan(license.plan)?;
         let product = ledger.product(plan.product)?;
         let customer = ledger.customer(license.customer)?;
-        let usage = refused.usage();
+        let (usage, kind) = (refused.usage(), kind_of(ledger, license.id));
         Some(Self {
             id: Id(RefusalNo(refused.index)),
             reason: Reason::of(&refused.rejection).into(),
+            title: Cause::of(kind, &refused.rejection).title(),
+            kind,
             code: refused.rejection.code(),
             license: Id(license.id),
             key_hint: license.key_hint.to_string(),
@@ -290,9 +307,20 @@ impl Refusal {
     }
 }
 
-/// Whether a holder is a person, who may use several machines, and not a machine.
-const fn is_person(holder: HolderPolicy) -> bool {
-    matches!(holder, HolderPolicy::User | HolderPolicy::NamedUser)
+/// What has become of a refusal's license. `unit` is what was lacking, with how much of it was wanted.
+fn now(ledger: &Ledger, license: LicenseId, cause: Cause<'_>, unit: Option<(UnitNow, u32)>) -> Option<Now> {
+    let row = ledger.license(license)?;
+    let has_room = match (unit, cause) {
+        (Some((unit, wanted)), _) => unit.free >= wanted,
+        (None, Cause::NotAssigned) => !Count::of_seats(ledger, row).is_full(),
+        (None, Cause::SeatsKept | Cause::UnitsInUse(_)) => false,
+        (None, _) => SeatsNow::of(ledger, license)?.free() > 0,
+    };
+    Some(Now {
+        status: Status::of(ledger, row),
+        has_room,
+        holder: ledger.plan(row.plan)?.terms.holder,
+    })
 }
 
 /// The host name of a holder, if one of its live sessions reports it.

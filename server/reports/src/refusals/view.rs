@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use axum::extract::State;
 use licensing::audit::{AuditEvent, LeafV1};
-use licensing::catalogue::PlanTerms;
 use licensing::id::{HolderKey, LicenseId, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
@@ -14,20 +13,23 @@ use pasted::name;
 use serde::Serialize;
 use storage::checkpoint::StateFile;
 use usher_analytics::history::Held;
-use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
 use usher_api::http::extract::InPath;
 use usher_api::http::id::{self, Id};
+use usher_api::http::license_refusal::worded;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use usher_api::http::time::Timestamp;
-use usher_licenses::catalogue::license_status::Status;
+use usher_api::{Api, refused_command};
 use usher_licenses::licenses::recorded_hosts::recorded_hosts;
+use usher_notices::mail::portal_url;
 use utoipa::ToSchema;
 
-use super::sharing::{self, UnitNow};
-use super::{Refusal, RefusalNo, Refused, SeatsNow, host, is_person, walk};
+use super::advice::for_staff;
+use super::cause::{Cause, kind_of};
+use super::sharing::UnitNow;
+use super::{Refusal, RefusalNo, Refused, SeatsNow, host, now, walk};
 use crate::history::cache::RECORDS_MAX;
 use crate::history::license_history::held_at;
 use crate::history::sharing::visit_grants;
@@ -76,7 +78,7 @@ const HOLDERS_MAX: usize = 200;
 /// Explain a refusal.
 #[utoipa::path(
     get, path = "/refusals/{id}", tag = "refusals", security(("api_token" = [])),
-    params(("id" = String, Path, description = "The refusal's id, `ref_…`.")),
+    params(("id" = String, Path, description = "The refusal's id, `ref_…`, or the `request_id` in the application's error.")),
     responses((status = 200, description = "The refusal.", body = RefusalView)),
     extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
@@ -85,14 +87,8 @@ pub(crate) async fn get_refusal(
     caller: Caller,
     InPath(text): InPath,
 ) -> Result<Resource<RefusalView>, ApiError> {
-    let RefusalNo(index) = name(&text).parse().map_err(|_| not_found())?;
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
-    let found = file
-        .audit(index..index.saturating_add(1), 1)
-        .await
-        .map_err(ApiError::internal)?;
-    let record = found.first().ok_or_else(not_found)?;
-    let refused = Refused::of(record)?.ok_or_else(not_found)?;
+    let refused = named(file, name(&text)).await?.ok_or_else(not_found)?;
     let is_seen = |ledger: &Ledger| {
         let license = ledger.license(refused.license);
         refused.at >= ledger.kept_from().sessions && license.is_some_and(|license| caller.sees(license.customer))
@@ -102,13 +98,12 @@ pub(crate) async fn get_refusal(
     }
     let turn = caller.turn()?;
     let row = walk::around(file, &refused).await?;
-    let mut held = match row.last.rejection {
-        Rejection::SeatLimitReached { .. }
-        | Rejection::UnitLimitReached { .. }
-        | Rejection::GhostLimitReached { .. } => {
-            held_at(&api, &turn, refused.license, row.last.index, RECORDS_MAX).await?
-        }
-        _ => None,
+    let kind = api.cluster().ledger(|ledger| kind_of(ledger, refused.license));
+    let cause = Cause::of(kind, &row.last.rejection);
+    let mut held = if cause.is_of_sessions() || (cause == Cause::NoSeats && kind.has_sessions()) {
+        held_at(&api, &turn, refused.license, row.last.index, RECORDS_MAX).await?
+    } else {
+        None
     };
     let counts = match (&row.last.rejection, &mut held) {
         (
@@ -129,24 +124,35 @@ pub(crate) async fn get_refusal(
         add_recorded_hosts(file, holders, held).await?;
     }
     let view = |ledger: &Ledger| {
-        let license = ledger.license(refused.license)?;
-        let plan = ledger.plan(license.plan)?;
-        let now = SeatsNow::of(ledger, refused.license)?;
-        let (rejection, unit_now) = (
-            &row.last.rejection,
-            UnitNow::of(ledger, refused.license, &row.last.rejection),
-        );
+        let (license, rejection, refusal) = (refused.license, &row.last.rejection, Refusal::of(ledger, &row)?);
+        let (unit_now, lack) = (UnitNow::of(ledger, license, rejection), &refusal.lack);
+        let state = now(ledger, license, cause, unit_now.zip(lack.wanted))?;
+        let error = worded(ledger, license, rejection, || portal_url(ledger, license));
         Some(RefusalView {
-            refusal: Refusal::of(ledger, &row)?,
-            detail: ApiError::from(row.last.rejection.clone()).problem("").detail,
-            free_by: row.last.free_by().map(Timestamp),
+            next: for_staff(cause, state, lack.rule, lack.kept),
+            refusal,
+            detail: error.detail().to_owned(),
+            free_by: row.last.free_by(kind).map(Timestamp),
             holders,
-            now,
+            now: SeatsNow::of(ledger, license)?,
             unit_now,
-            next: next_for_operators(rejection, &plan.terms, Status::of(ledger, license), now, unit_now),
         })
     };
     api.cluster().ledger(view).map(Resource::plain).ok_or_else(not_found)
+}
+
+/// The refusal with this id, or whose error had this request id.
+async fn named(file: &StateFile, text: &str) -> Result<Option<Refused>, ApiError> {
+    let records = match (text.parse(), text.parse()) {
+        (Ok(RefusalNo(index)), _) => file.audit(index..index.saturating_add(1), 1).await,
+        (_, Ok(request)) => file.audit_of_commands(vec![refused_command(request)]).await,
+        (Err(_), Err(_)) => return Ok(None),
+    };
+    let records = records.map_err(ApiError::internal)?;
+    records
+        .iter()
+        .find_map(|record| Refused::of(record).transpose())
+        .transpose()
 }
 
 fn not_found() -> ApiError {
@@ -229,72 +235,4 @@ async fn add_recorded_hosts(
         row.host = hosts.remove(&row.holder.0);
     }
     Ok(())
-}
-
-/// What an operator can do.
-fn next_for_operators(
-    rejection: &Rejection,
-    terms: &PlanTerms,
-    status: Status,
-    now: SeatsNow,
-    unit_now: Option<UnitNow>,
-) -> Vec<String> {
-    let mut next: Vec<&str> = Vec::new();
-    match status {
-        Status::Active => {}
-        Status::Suspended => next.push("The license is suspended: reinstate it when the reason is resolved."),
-        Status::Revoked => next.push("The license was revoked: create a new one."),
-        Status::Expired => next.push("The license has expired: extend it, or tell the customer where to renew it."),
-        Status::NotStarted => {
-            next.push("The license has not started yet: if it is needed now, create one that starts earlier.");
-        }
-    }
-    if let Some(steps) = sharing::next_for_operators(rejection, unit_now.filter(|_| status == Status::Active)) {
-        return next.into_iter().map(str::to_owned).chain(steps).collect();
-    }
-    match rejection {
-        Rejection::LicenseExpired { .. }
-        | Rejection::LicenseNotStarted { .. }
-        | Rejection::LicenseSuspended { .. }
-        | Rejection::LicenseRevoked { .. } => {
-            if status == Status::Active {
-                next.push("The license can be used now: the application gets a seat when it tries again.");
-            }
-        }
-        Rejection::SeatLimitReached { .. } if status == Status::Active && now.free() > 0 => {
-            next.push("A seat is free now: the application gets it when it tries again.");
-            next.push("Check the license's usage, which shows how many refusals more seats would have avoided.");
-        }
-        Rejection::SeatLimitReached { .. } if now.limit == 0 => next.push("The license has no seats. Give it some."),
-        Rejection::SeatLimitReached { .. } => {
-            next.push("End a session that is not used. The seat is free at once, unless the limit of offline apps is reached.");
-            next.push("Check the license's usage, which shows how many refusals more seats would have avoided.");
-            next.push("Give the license more seats, or allow seats over the limit in its plan.");
-        }
-        Rejection::GhostLimitReached { .. } => {
-            next.push("Ask a user to reconnect one of the offline machines, or wait until its grace ends.");
-            next.push("Staff can stop counting one whose session the customer has ended, under Offline apps.");
-            next.push("Or allow more offline apps in the plan (`--offline-apps-max`).");
-        }
-        Rejection::HolderLimitReached { .. } if is_person(terms.holder) => {
-            next.push("Ask the user to close another copy of the application, on any machine.");
-            next.push("Or allow more sessions per user in the plan (`--sessions-per-holder-max`).");
-        }
-        Rejection::HolderLimitReached { .. } => {
-            next.push("Ask the user to close another copy of the application on this machine.");
-            next.push("Or allow more sessions per machine in the plan (`--sessions-per-holder-max`).");
-        }
-        Rejection::SeatNotAssigned { email, seats, assigned } => {
-            match email {
-                Some(_) if assigned < seats => next.push("Assign a seat to this address."),
-                Some(_) => {
-                    next.push("Unassign a seat that is no longer needed, then assign it to this address.");
-                }
-                None => next.push("Ask the user for a token with a verified e-mail address, or a user token of usher."),
-            }
-            next.push("Or move the license to a plan without named seats.");
-        }
-        _ => next.push("No action is needed: the application tries again automatically."),
-    }
-    next.into_iter().map(str::to_owned).collect()
 }

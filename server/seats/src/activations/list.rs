@@ -69,6 +69,15 @@ pub(crate) struct ActivationQuery {
     search: Option<Search>,
 }
 
+/// Selects the machines whose name contains a text, and the one with this id.
+pub(super) fn matching(search: &str) -> impl Fn(&Row) -> bool {
+    let searched = ActivationNo::from_name(search);
+    move |row| {
+        let name = row.client.as_ref().and_then(|client| client.hostname.as_deref());
+        searched == Some(row.no) || contains(name.unwrap_or_default(), search)
+    }
+}
+
 /// List the activated machines of a license, the oldest first.
 #[utoipa::path(
     get, path = "/licenses/{id}/activations", tag = "licenses", security(("api_token" = [])),
@@ -85,11 +94,7 @@ pub(super) async fn list_activations(
     let license = named(&api, &caller, &text).await?;
     let after = read_cursor(query.cursor.as_deref(), ActivationNo::from_name)?;
     let search = query.search.as_deref().unwrap_or_default();
-    let searched = ActivationNo::from_name(search);
-    let matches = |row: &&Row| {
-        let name = row.client.as_ref().and_then(|client| client.hostname.as_deref());
-        searched == Some(row.no) || contains(name.unwrap_or_default(), search)
-    };
+    let matches = matching(search);
     let beyond = api.cluster().ledger(|ledger| ledger.first_beyond_seats(license));
     let page = fill(
         &api,
@@ -98,7 +103,12 @@ pub(super) async fn list_activations(
         ActivationNo::name,
         |ledger, after, filling| {
             let _ = ledger.activations_of(license, after).try_for_each(|row| {
-                filling.look_at(row.no, Some(row).filter(matches).map(|row| Activation::of(row, beyond)))
+                filling.look_at(
+                    row.no,
+                    Some(row)
+                        .filter(|row| matches(row))
+                        .map(|row| Activation::of(row, beyond)),
+                )
             });
         },
     );

@@ -5,6 +5,7 @@ pub(crate) mod hardware;
 mod list;
 mod people;
 pub(crate) mod permit;
+mod search;
 
 use usher_api::Api;
 use utoipa_axum::router::OpenApiRouter;
@@ -17,6 +18,7 @@ pub fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(application::deactivate_own_machine))
         .routes(routes!(application::list_machines))
         .routes(routes!(list::list_activations))
+        .routes(routes!(search::find_activations))
         .routes(routes!(list::get_moves))
         .routes(routes!(people::activate_machine))
         .routes(routes!(people::deactivate_machine))

@@ -18,8 +18,8 @@ use usher_node::signer::{SignerError, entitlement, point, seconds};
 use utoipa::ToSchema;
 
 use super::hardware::Parts;
-use crate::refusal::portal_url;
 use crate::{LicenseEnd, Owner, PlanName, SeatsInUse, unsigned};
+use usher_notices::mail::portal_url;
 
 /// The seat of an activated machine.
 #[derive(Debug, Serialize, ToSchema)]

@@ -1,0 +1,294 @@
+//! What a license counts. Pages, mails, webhooks and commands show this, and do not decide it themselves.
+
+use std::cmp::Ordering;
+use std::collections::BTreeMap;
+
+use licensing::catalogue::{HolderPolicy, License};
+use licensing::id::PlanId;
+use licensing::ledger::Ledger;
+use licensing::sharing::Counter;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+/// The most seats that a license can have. People call it unlimited.
+pub const UNLIMITED: u32 = 10_000_000;
+
+/// The kind of a plan and of its licenses.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum LicenseKind {
+    /// Seats are in use while the application runs.
+    Floating,
+    /// Seats are assigned to people.
+    Named,
+    /// Seats belong to computers.
+    Activation,
+    /// Each computer gets one trial.
+    Trial,
+    /// Sessions take units from a pool.
+    Units,
+}
+
+impl LicenseKind {
+    pub fn of(ledger: &Ledger, plan: PlanId) -> Self {
+        ledger
+            .unit_terms(plan)
+            .map_or_else(|| Self::of_seats(ledger, plan), |_| Self::Units)
+    }
+
+    /// The kind without the plan's units: a pool can have named seats too.
+    pub fn of_seats(ledger: &Ledger, plan: PlanId) -> Self {
+        let is_named = || {
+            ledger
+                .plan(plan)
+                .is_some_and(|plan| plan.terms.holder == HolderPolicy::NamedUser)
+        };
+        match ledger.activation_terms(plan) {
+            Some(terms) if terms.trial.is_some() => Self::Trial,
+            Some(_) => Self::Activation,
+            None if is_named() => Self::Named,
+            None => Self::Floating,
+        }
+    }
+
+    /// Whether seats are held by sessions, and not by computers.
+    pub const fn has_sessions(self) -> bool {
+        match self {
+            Self::Floating | Self::Named | Self::Units => true,
+            Self::Activation | Self::Trial => false,
+        }
+    }
+
+    /// What people call its seats.
+    pub const fn seats(self) -> &'static str {
+        match self {
+            Self::Floating | Self::Units => "seats",
+            Self::Named => "named seats",
+            Self::Activation => "computers",
+            Self::Trial => "running trials",
+        }
+    }
+}
+
+/// What is counted: the seats of a kind, or a unit.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Counted(LicenseKind, Counter);
+
+impl Counted {
+    fn plural(&self) -> &str {
+        match self {
+            Self(kind, Counter::Seats) => kind.seats(),
+            Self(_, Counter::Unit(unit)) => unit,
+        }
+    }
+
+    fn amount(&self, number: u64) -> String {
+        match &self.1 {
+            Counter::Seats if number == 1 => format!("1 {}", self.plural().trim_end_matches('s')),
+            Counter::Seats => format!("{} {}", grouped(number), self.plural()),
+            Counter::Unit(unit) => units(number, unit),
+        }
+    }
+
+    /// Such as `3 of 5 seats`.
+    fn share(&self, used: u64, limit: Option<u64>) -> String {
+        match limit {
+            Some(limit) => format!("{} of {}", grouped(used), self.amount(limit)),
+            None if self.0 == LicenseKind::Trial => self.amount(used),
+            None => format!("{}, no limit", self.amount(used)),
+        }
+    }
+}
+
+/// Such as `64 cores`. The singular of a vendor's word is unknown, so one is `1 × cores`.
+pub fn units(number: u64, unit: &str) -> String {
+    let times = if number == 1 && unit.ends_with('s') { " ×" } else { "" };
+    format!("{}{times} {unit}", grouped(number))
+}
+
+/// A number with commas between its thousands.
+fn grouped(number: u64) -> String {
+    match number {
+        ..1_000 => number.to_string(),
+        _ => format!("{},{:03}", grouped(number / 1_000), number % 1_000),
+    }
+}
+
+/// How much of something a license has, and how much of it is taken.
+#[derive(Debug, Clone, Serialize, ToSchema)]
+pub struct Count {
+    #[serde(skip)]
+    counted: Counted,
+    /// `seats`, `named seats`, `computers`, `running trials`, or the name of a unit.
+    unit: String,
+    /// What is in use, assigned, activated or running.
+    pub used: u32,
+    /// `null` means unlimited.
+    pub limit: Option<u32>,
+    /// All of this for people, such as `56 of 64 cores`.
+    text: String,
+}
+
+impl Count {
+    fn new(counted: Counted, used: u32, limit: Option<u32>) -> Self {
+        Self {
+            unit: counted.plural().to_owned(),
+            text: counted.share(used.into(), limit.map(u64::from)),
+            counted,
+            used,
+            limit,
+        }
+    }
+
+    /// The seats of a license.
+    pub fn of_seats(ledger: &Ledger, license: &License) -> Self {
+        let kind = LicenseKind::of_seats(ledger, license.plan);
+        let (limit, overage) = ledger
+            .seats_of(license)
+            .map_or((0, 0), |seats| (seats.limit, seats.overage));
+        let limited = |limit: u32| (limit < UNLIMITED).then_some(limit);
+        let (used, limit) = match kind {
+            LicenseKind::Floating | LicenseKind::Units | LicenseKind::Activation => {
+                (ledger.seats_in_use(license.id), limited(limit))
+            }
+            // Overage cannot be assigned.
+            LicenseKind::Named => (ledger.assigned(license.id), limited(limit.saturating_sub(overage))),
+            // The seats of a trial are only its room.
+            LicenseKind::Trial => (ledger.running_trials(license.id), None),
+        };
+        Self::new(Counted(kind, Counter::Seats), used, limit)
+    }
+
+    /// All that a license counts: the units that it has, and its seats, unless it has units and any number of seats.
+    pub fn all(ledger: &Ledger, license: &License) -> Vec<Self> {
+        let names = ledger
+            .unit_terms(license.plan)
+            .into_iter()
+            .flat_map(|terms| terms.units.keys());
+        let of_unit = |unit: Counter| {
+            let (used, amount) = (ledger.units_in_use(license.id, &unit), ledger.amount(license.id, &unit));
+            (used > 0 || amount > 0).then(|| Self::new(Counted(LicenseKind::Units, unit), used, Some(amount)))
+        };
+        let mut all: Vec<_> = names.cloned().map(Counter::Unit).filter_map(of_unit).collect();
+        all.extend(Some(Self::of_seats(ledger, license)).filter(|seats| seats.limit.is_some() || all.is_empty()));
+        all
+    }
+
+    /// That of which the license has the smallest share left.
+    pub fn scarcest(ledger: &Ledger, license: &License) -> Self {
+        let all = Self::all(ledger, license).into_iter();
+        let scarcest = all.min_by(|one, other| scarcer_first(one.numbers(), other.numbers()));
+        scarcest.expect("a license counts something")
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.limit.is_some_and(|limit| self.used >= limit)
+    }
+
+    fn numbers(&self) -> (u64, Option<u64>) {
+        (self.used.into(), self.limit.map(u64::from))
+    }
+
+    /// What a license includes, for its buyer: `3 computers`, or `64 cores, 10 seats`. Overage was not bought.
+    pub fn included(ledger: &Ledger, license: &License) -> String {
+        let seats = ledger
+            .seat_limit(license)
+            .map_or(0, licensing::catalogue::SeatLimit::seats);
+        let text = |count: Self| match (&count.counted, count.limit) {
+            (Counted(LicenseKind::Trial, _), _) => "a trial on each computer".to_owned(),
+            (counted, None) => format!("unlimited {}", counted.plural()),
+            (counted @ Counted(_, Counter::Seats), Some(_)) => counted.amount(seats.into()),
+            (counted, Some(amount)) => counted.amount(amount.into()),
+        };
+        let all: Vec<_> = Self::all(ledger, license).into_iter().map(text).collect();
+        all.join(", ")
+    }
+}
+
+/// Compares the used shares of two limits. No limit is the least scarce.
+fn scarcer_first(one: (u64, Option<u64>), other: (u64, Option<u64>)) -> Ordering {
+    match (one, other) {
+        ((used, Some(limit)), (other_used, Some(other_limit))) => {
+            let product = |used: u64, limit: u64| u128::from(used) * u128::from(limit);
+            product(other_used, limit).cmp(&product(used, other_limit))
+        }
+        ((_, limit), (_, other_limit)) => other_limit.is_some().cmp(&limit.is_some()),
+    }
+}
+
+/// The sum of what several licenses count of one thing.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct Total {
+    /// The kind whose seats these are, or `units`.
+    kind: LicenseKind,
+    /// As in a license's `count`.
+    unit: String,
+    /// What is taken of `limit`. Without one, all that is taken.
+    used: u64,
+    /// The sum of the licenses that have a limit; `null` if none has one.
+    limit: Option<u64>,
+    /// What the licenses without a limit have taken, beside `used`.
+    beyond: u64,
+    /// All of this for people, such as `7 of 15 seats, and 2 without a limit`.
+    text: String,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+struct Sum {
+    /// What is taken of the limits, and their sum.
+    limited: Option<(u64, u64)>,
+    unlimited: u64,
+}
+
+/// Adds up licenses. Different things are never added to each other, and no limit to an unlimited license.
+#[derive(Debug, Default)]
+pub struct Totals(BTreeMap<Counted, Sum>);
+
+impl Totals {
+    pub fn add(&mut self, count: &Count) {
+        let sum = self.0.entry(count.counted.clone()).or_default();
+        match count.numbers() {
+            (used, None) => sum.unlimited += used,
+            (used, Some(limit)) => {
+                let before = sum.limited.unwrap_or_default();
+                sum.limited = Some((before.0 + used, before.1 + limit));
+            }
+        }
+    }
+
+    /// By kind; of the units, the scarcest first.
+    pub fn list(&self) -> Vec<Total> {
+        let total = |(counted, sum): (&Counted, &Sum)| {
+            let (used, limit, beyond) = match sum.limited {
+                Some((used, limit)) => (used, Some(limit), sum.unlimited),
+                None => (sum.unlimited, None, 0),
+            };
+            let more = (beyond > 0).then(|| format!(", and {} without a limit", grouped(beyond)));
+            Total {
+                kind: counted.0,
+                unit: counted.plural().to_owned(),
+                text: counted.share(used, limit) + &more.unwrap_or_default(),
+                used,
+                limit,
+                beyond,
+            }
+        };
+        let mut totals: Vec<_> = self.0.iter().map(total).collect();
+        totals.sort_by(|one, other| {
+            let by_share = || scarcer_first((one.used, one.limit), (other.used, other.limit));
+            one.kind.cmp(&other.kind).then_with(by_share)
+        });
+        totals
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn amounts_are_written_for_people() {
+        let texts = [(1, "cores"), (1, "abaqus-cae"), (1_002_003, "credits")].map(|(number, unit)| units(number, unit));
+        assert_eq!(texts, ["1 × cores", "1 abaqus-cae", "1,002,003 credits"]);
+    }
+}

@@ -1,0 +1,57 @@
+//! The words of a rejection for the kind of its license. The application shows them, and support reads the same.
+
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::outcome::Rejection;
+
+use super::activation_refusals::{all_activated, trial_ended, trials_are_full, updates_ended};
+use super::problem::ApiError;
+use super::rejection::license_expired;
+use crate::counting::LicenseKind;
+use crate::time_zone;
+
+/// `portal` finds the page where the user can renew the license or deactivate a computer.
+pub fn worded(
+    ledger: &Ledger,
+    license: LicenseId,
+    rejection: &Rejection,
+    portal: impl Fn() -> Option<String>,
+) -> ApiError {
+    let Some(kind) = ledger
+        .license(license)
+        .map(|license| LicenseKind::of(ledger, license.plan))
+    else {
+        return rejection.clone().into();
+    };
+    let or_portal = |url: Option<&str>| url.map(str::to_owned).or_else(&portal);
+    match *rejection {
+        Rejection::LicenseExpired {
+            expired_at,
+            ref renewal_url,
+        } => {
+            let ended = if kind == LicenseKind::Trial {
+                trial_ended
+            } else {
+                license_expired
+            };
+            let day = time_zone::day(expired_at, &time_zone::of(ledger));
+            ended(day, or_portal(renewal_url.as_deref()).as_deref())
+        }
+        Rejection::UpdatesEnded {
+            updates_until,
+            ref renewal_url,
+        } => updates_ended(updates_until, or_portal(renewal_url.as_deref()).as_deref()),
+        Rejection::SeatLimitReached {
+            limit,
+            in_use,
+            retry_after,
+        } => match kind {
+            LicenseKind::Trial => trials_are_full(retry_after),
+            LicenseKind::Activation if limit > 0 => all_activated(limit, in_use, retry_after, portal().as_deref()),
+            LicenseKind::Activation | LicenseKind::Floating | LicenseKind::Named | LicenseKind::Units => {
+                rejection.clone().into()
+            }
+        },
+        _ => rejection.clone().into(),
+    }
+}

@@ -1,0 +1,58 @@
+//! Archived plans. Their licenses work as before, but they get no new ones.
+
+use licensing::document::Collection;
+use licensing::id::{DocumentId, PlanId};
+use licensing::ledger::Ledger;
+use licensing::version::Feature;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::http::problem::ApiError;
+use usher_node::documents::{self, Document, Transaction};
+
+/// Exists while a plan is archived.
+#[derive(Serialize, Deserialize)]
+struct Archived {}
+
+impl Document for Archived {
+    const COLLECTION: Collection = Collection::named("archived_plans");
+}
+
+const fn id(plan: PlanId) -> DocumentId {
+    DocumentId::from_bytes(*plan.as_bytes())
+}
+
+pub fn is_archived(ledger: &Ledger, plan: PlanId) -> bool {
+    documents::exists::<Archived>(ledger, id(plan))
+}
+
+/// Rejects a plan that is to get another license. `field` names it.
+pub fn require_current(ledger: &Ledger, field: &str, plan: PlanId) -> Result<(), ApiError> {
+    if is_archived(ledger, plan) {
+        return Err(ApiError::field(
+            field,
+            "this plan is archived and gets no new licenses; choose another one",
+        ));
+    }
+    Ok(())
+}
+
+/// The transaction that applies a request. It is empty if nothing changes.
+pub(super) fn edit(api: &Api, plan: PlanId, archived: Option<bool>) -> Result<Transaction, ApiError> {
+    let stored = api
+        .cluster()
+        .ledger(|ledger| documents::get::<Archived>(ledger, id(plan)));
+    let (mut transaction, subject) = (Transaction::default(), plan.to_string());
+    match (archived, stored) {
+        (Some(true), None) => {
+            api.require(Feature::ArchivedPlans, "archived")?;
+            transaction
+                .put(id(plan), None, &Archived {})
+                .audit("archive_plan", Some(&subject));
+        }
+        (Some(false), Some(stored)) => {
+            transaction.delete(&stored).audit("unarchive_plan", Some(&subject));
+        }
+        _ => {}
+    }
+    Ok(transaction)
+}

@@ -1,0 +1,91 @@
+//! Settings of a request that do not go together with the rest of their plan.
+
+use licensing::catalogue::{OfflineMode, PlanSettings, PlanTerms};
+use licensing::outcome::Rejection;
+use serde_json::{Map, Value};
+use usher_api::FieldError;
+use usher_api::http::problem::ApiError;
+
+/// The settings that can make another one invalid.
+const CAUSES: [(&str, &[&str]); 8] = [
+    (
+        "offline_start",
+        &[
+            "trial_seconds",
+            "seat",
+            "units",
+            "offline",
+            "ghosts_max",
+            "grace_seconds",
+        ],
+    ),
+    ("holder", &["trial_seconds", "seat"]),
+    ("units", &["trial_seconds", "seat"]),
+    ("seat", &["trial_seconds"]),
+    ("heartbeat_seconds", &["ttl_seconds"]),
+    ("check_every_seconds", &["offline_for_seconds", "free_after_seconds"]),
+    ("free_after_seconds", &["offline_for_seconds", "check_every_seconds"]),
+    ("offline_for_seconds", &["check_every_seconds", "free_after_seconds"]),
+];
+
+/// The terms that only sessions have.
+const OF_SESSIONS: [&str; 6] = [
+    "ttl_seconds",
+    "heartbeat_seconds",
+    "offline",
+    "grace_seconds",
+    "ghosts_max",
+    "sessions_per_holder_max",
+];
+
+/// The settings of activations that a trial does not use.
+const NOT_OF_TRIALS: [&str; 3] = ["moves", "moves_period_seconds", "list_machines"];
+
+/// The members of a request.
+pub(super) struct Given(Map<String, Value>);
+
+impl Given {
+    /// `body` has been parsed as the request before.
+    pub(super) fn of(body: &[u8]) -> Self {
+        Self(serde_json::from_slice(body).unwrap_or_default())
+    }
+
+    /// The error for a rejection. It names a setting of the request, also if the ledger names one that the plan had.
+    pub(super) fn refusal(&self, rejection: Rejection) -> ApiError {
+        if let Rejection::InvalidField { field, problem } = &rejection
+            && !self.0.contains_key(&**field)
+            && let Some((_, causes)) = CAUSES.iter().find(|(name, _)| *name == &**field)
+            && let Some(cause) = causes.iter().find(|cause| self.0.contains_key(**cause))
+        {
+            return ApiError::field(*cause, format!("it does not fit the plan's `{field}`: {problem}"));
+        }
+        rejection.into()
+    }
+
+    /// The given settings that have no effect on this plan. Earlier releases accept them, so they are no error.
+    pub(super) fn warnings(&self, terms: &PlanTerms, settings: &PlanSettings) -> Vec<FieldError> {
+        let is_trial = settings.activation.is_some_and(|terms| terms.trial.is_some());
+        let problem = |field: &str| {
+            Some(match settings.activation {
+                Some(_) if OF_SESSIONS.contains(&field) => {
+                    "has no effect on activations, except with an SDK before 0.3.0; `offline_for_seconds` and \
+                     `check_every_seconds` apply to them"
+                }
+                Some(_) if is_trial && NOT_OF_TRIALS.contains(&field) => "has no effect on a trial",
+                None if terms.offline == OfflineMode::Strict && field == "grace_seconds" => {
+                    "has no effect while `offline` is strict"
+                }
+                _ => return None,
+            })
+        };
+        let given = self.0.iter().filter(|(_, value)| !value.is_null());
+        given
+            .filter_map(|(field, _)| {
+                Some(FieldError {
+                    field: field.clone(),
+                    problem: problem(field)?.to_owned(),
+                })
+            })
+            .collect()
+    }
+}

@@ -1,0 +1,55 @@
+//! Licenses that were first used on a computer which had a trial. A computer's hashes differ under each license, so only
+//! its acquire can show this.
+
+use licensing::activation::Hardware;
+use licensing::document::Collection;
+use licensing::id::{DocumentId, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::time::{At, Span};
+use licensing::version::Feature;
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, Transaction};
+
+/// How long after its creation a license can convert a trial. Later acquires cost nothing.
+const WITHIN: Span = Span::from_secs(30 * 86_400);
+
+/// A converted trial, stored under the id of the license that followed it.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Conversion {
+    /// The license of the trial.
+    pub trial: LicenseId,
+    pub license: LicenseId,
+    pub at: At,
+}
+
+impl Document for Conversion {
+    const COLLECTION: Collection = Collection::named("conversions");
+}
+
+impl Conversion {
+    /// The transaction that records a conversion, if a computer that has just got a seat shows a new one. `hardware`
+    /// gives its hashes under a license.
+    pub fn of(ledger: &Ledger, license: LicenseId, hardware: impl Fn(LicenseId) -> Hardware) -> Option<Transaction> {
+        let (id, bought) = (DocumentId::from_bytes(*license.as_bytes()), ledger.license(license)?);
+        if ledger.at().since(bought.created_at) > WITHIN
+            || ledger.is_trial(license)
+            || !ledger.supports(Feature::TrialConversions)
+        {
+            return None;
+        }
+        let product = |id| Some(ledger.plan(ledger.license(id)?.plan)?.product);
+        let was_tried = |trial: &LicenseId| {
+            let row = ledger.activation_for(*trial, licensing::id::ActivationNo::new(0), hardware(*trial));
+            row.is_some_and(|row| row.activated_at <= bought.created_at)
+        };
+        let trials = ledger
+            .trial_licenses()
+            .filter(|trial| product(*trial) == product(license));
+        let trial = trials
+            .take_while(|_| !documents::exists::<Self>(ledger, id))
+            .find(was_tried)?;
+        let (mut transaction, at) = (Transaction::default(), ledger.at());
+        transaction.put(id, None, &Self { trial, license, at });
+        Some(transaction)
+    }
+}
