@@ -56,8 +56,8 @@ async fn the_exports_of_seven_systems_need_only_a_plan_and_their_keys_take_seats
         (
             include_str!("exports/gumroad.csv"),
             &[
-                "ann@example.com | Ann Abel | 3 | null",
-                "ben@example.com | ben@example.com | 1 | 2099-12-31T23:59:59.999Z",
+                "ann@example.com | Ann Abel | 6 | null",
+                "ben@example.com | ben@example.com | 2 | 2099-12-31T23:59:59.999Z",
             ],
         ),
         (

@@ -38,6 +38,9 @@ pub fn is_rounded(text: &str) -> bool {
     (text.contains("E+") || text.contains("e+")) && text.replace(',', ".").parse::<f64>().is_ok()
 }
 
+/// Stands for the result of a formula that the workbook does not store. It counts as an error.
+pub const NOT_CALCULATED: &str = "#NOT-CALCULATED!";
+
 /// Whether a value is the error of a formula, or the `###` of a narrow column.
 pub fn is_error(text: &str) -> bool {
     if let Some(code) = text.strip_prefix("Err:").or_else(|| text.strip_prefix("Fehler:")) {

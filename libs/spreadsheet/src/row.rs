@@ -1,5 +1,7 @@
 //! The rows of a file, and the limits of their memory.
 
+use std::collections::BTreeMap;
+
 use crate::fault::Fault;
 
 /// How many rows of titles may stand above the headings.
@@ -21,6 +23,10 @@ pub struct Row {
     pub number: u64,
     /// In a text file, the number of its cells, including empty ones at the end.
     pub width: Option<usize>,
+    /// Whether a workbook does not show it.
+    pub is_hidden: bool,
+    /// Whether a workbook shows one of its values as struck through.
+    pub is_struck: bool,
     /// All values, one after the other.
     text: String,
     /// Where each value ends in `text`. The last value is not empty.
@@ -54,6 +60,26 @@ impl Row {
 
     pub fn is_empty(&self) -> bool {
         self.ends.is_empty()
+    }
+
+    /// Gives these columns other values.
+    ///
+    /// # Errors
+    ///
+    /// The fault, if the row becomes too large.
+    pub fn replace<'a>(&mut self, new: impl Iterator<Item = (usize, &'a str)>) -> Result<(), Fault> {
+        let new: Vec<_> = new.collect();
+        if new.is_empty() {
+            return Ok(());
+        }
+        let old = self.clone();
+        let mut values: BTreeMap<_, _> = old.values().collect();
+        values.extend(new);
+        self.text.clear();
+        self.ends.clear();
+        values
+            .into_iter()
+            .try_for_each(|(column, value)| self.push(column, value))
     }
 
     /// Adds a value to the right of the others.

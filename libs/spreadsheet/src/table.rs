@@ -1,6 +1,6 @@
 //! Opens a file and separates the headings from the rows below them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::encoding::{Encoding, decode};
 use crate::fault::Fault;
@@ -34,6 +34,8 @@ pub struct Table {
     pub sheets: Vec<String>,
     /// The sheet that was read.
     pub sheet: Option<String>,
+    /// The columns that it does not show.
+    pub hidden_columns: BTreeSet<usize>,
 }
 
 /// Reads a table. Its headings are the row with the most values for which `is_heading` holds.
@@ -48,10 +50,12 @@ pub fn read(bytes: &[u8], options: Options<'_>, is_heading: &dyn Fn(&str) -> boo
     if bytes.starts_with(b"\xd0\xcf\x11\xe0") {
         return Err(Fault::OldWorkbook);
     }
-    let mut table = Table::default();
+    let (mut table, mut layout) = (Table::default(), None);
     if bytes.starts_with(b"PK\x03\x04") {
-        let (sheets, sheet, rows) = workbook::read(bytes, options.sheet, is_heading)?;
+        let (sheets, sheet, rows, mut shown) = workbook::read(bytes, options.sheet, is_heading)?;
         (table.sheets, table.sheet, table.rows) = (sheets, Some(sheet), rows);
+        table.hidden_columns = std::mem::take(&mut shown.hidden_columns);
+        layout = Some(shown);
     } else if !bytes.is_empty() {
         let text = decode(bytes, options.encoding)?;
         let (rows, separator) = text::read(&text, is_heading)?;
@@ -63,6 +67,9 @@ pub fn read(bytes: &[u8], options: Options<'_>, is_heading: &dyn Fn(&str) -> boo
     // With another separator, a row of empty cells looks like one value.
     let first = first.filter(|row| row.values().any(|(_, value)| value.contains(char::is_alphanumeric)));
     let first = first.ok_or(Fault::Empty)?;
+    if let Some(layout) = layout {
+        table.rows = layout.apply(first.number, table.rows)?;
+    }
     // Reports repeat their headings on every page.
     table.rows.retain(|row| !row.values().eq(first.values()));
     if table.rows.len() > ROWS_MAX {

@@ -28,19 +28,26 @@ fn rows(bytes: &[u8]) -> Vec<String> {
 }
 
 fn xlsx(rows: &str) -> Vec<u8> {
+    xlsx_with(rows, "", "")
+}
+
+/// With further elements of the sheet and of the workbook.
+fn xlsx_with(rows: &str, of_sheet: &str, of_workbook: &str) -> Vec<u8> {
     let relation = |kind: &str, target: &str| {
         let kind = format!("http://schemas.openxmlformats.org/officeDocument/2006/relationships/{kind}");
         format!(r#"<Relationships><Relationship Id="r1" Type="{kind}" Target="{target}"/></Relationships>"#)
     };
     let styles = r#"<styleSheet><numFmts><numFmt numFmtId="164" formatCode="00000"/></numFmts>
-        <cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/></cellXfs></styleSheet>"#;
-    let sheet = format!(r#"<worksheet><sheetData><row><c t="s"><v>0</v></c></row>{rows}</sheetData></worksheet>"#);
+        <fonts><font><sz val="11"/></font><font><strike/></font></fonts>
+        <cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/><xf fontId="1"/></cellXfs></styleSheet>"#;
+    let sheet =
+        format!(r#"<worksheet><sheetData><row><c t="s"><v>0</v></c></row>{rows}</sheetData>{of_sheet}</worksheet>"#);
     archive(&[
         ("_rels/.rels", &relation("officeDocument", "xl/workbook.xml")),
         ("xl/_rels/workbook.xml.rels", &relation("worksheet", "sheet.xml")),
         (
             "xl/workbook.xml",
-            r#"<workbook><sheets><sheet name="Keys" r:id="r1"/></sheets></workbook>"#,
+            &format!(r#"<workbook><sheets><sheet name="Keys" r:id="r1"/></sheets>{of_workbook}</workbook>"#),
         ),
         (
             "xl/sharedStrings.xml",
@@ -57,6 +64,7 @@ fn ods(rows: &str) -> Vec<u8> {
     };
     let content = format!(
         r#"<document><style:style style:name="h"><style:table-properties table:display="false"/></style:style>
+        <style:style style:name="s"><style:text-properties style:text-line-through-style="solid"/></style:style>
         <table:table table:name="Hidden" table:style-name="h">{key}</table:table>
         <table:table table:name="Read me">{}</table:table>
         <table:table table:name="Keys">{key}{rows}</table:table></document>"#,
@@ -88,6 +96,89 @@ fn both_formats_give_the_values_and_not_what_a_language_shows() {
         number("1.23456789012345E+018", "1,2E+18"),
     );
     assert_eq!(rows(&ods(&cells)), expected);
+}
+
+#[test]
+fn a_merged_cell_has_its_value_in_each_row_but_a_heading_does_not() {
+    let expected = [
+        r#"2: [(0, "10"), (1, "1")]"#,
+        r#"3: [(0, "10"), (1, "2")]"#,
+        r#"4: [(1, "3")]"#,
+    ];
+    let cells =
+        "<row><c><v>10</v></c><c><v>1</v></c></row><row><c/><c><v>2</v></c></row><row><c/><c><v>3</v></c></row>";
+    let merged = |range: &str| {
+        rows(&xlsx_with(
+            cells,
+            &format!(r#"<mergeCells><mergeCell ref="{range}"/></mergeCells>"#),
+            "",
+        ))
+    };
+    assert_eq!(merged("A2:A3"), expected);
+    assert_eq!(merged("A1:A1048576")[2], expected[2]);
+    let row = |first: &str, text| {
+        format!(
+            "<table:table-row>{first}<table:table-cell><text:p>{text}</text:p></table:table-cell></table:table-row>"
+        )
+    };
+    let cells = [
+        row(
+            r#"<table:table-cell table:number-rows-spanned="2"><text:p>10</text:p></table:table-cell>"#,
+            1,
+        ),
+        row(
+            "<table:covered-table-cell><text:p>covered</text:p></table:covered-table-cell>",
+            2,
+        ),
+        row("<table:table-cell/>", 3),
+    ];
+    assert_eq!(rows(&ods(&cells.concat())), expected);
+}
+
+#[test]
+fn a_formula_without_a_result_is_no_empty_cell_and_no_zero() {
+    let cells = r#"<row><c><f>1+1</f><v/></c><c><f>1+1</f><v>0</v></c><c t="str"><f>""</f><v/></c><c><v>0</v></c></row>
+        <row><c><f>1+1</f></c></row>"#;
+    let only_formula = r##"3: [(0, "#NOT-CALCULATED!")]"##;
+    assert_eq!(
+        rows(&xlsx(cells)),
+        [r##"2: [(0, "#NOT-CALCULATED!"), (1, "0"), (3, "0")]"##, only_formula]
+    );
+    // Programs that do not calculate store 0, and ask the spreadsheet to calculate everything.
+    assert_eq!(
+        rows(&xlsx_with(cells, "", r#"<calcPr fullCalcOnLoad="1"/>"#))[0],
+        r##"2: [(0, "#NOT-CALCULATED!"), (1, "#NOT-CALCULATED!"), (3, "0")]"##
+    );
+    let cells = r#"<table:table-row/><table:table-row><table:table-cell table:formula="of:=1+1"/>
+        <table:table-cell table:formula="of:=&quot;&quot;"><text:p/></table:table-cell></table:table-row>"#;
+    assert_eq!(rows(&ods(cells)), [only_formula]);
+}
+
+#[test]
+fn hidden_and_struck_rows_and_hidden_columns_are_marked() {
+    let cells =
+        r#"<row hidden="1"><c><v>1</v></c></row><row><c s="3"><v>2</v></c></row><row><c><v>3</v></c><c s="3"/></row>"#;
+    let row = |of_row: &str, of_cell: &str| {
+        format!(
+            "<table:table-row {of_row}><table:table-cell {of_cell}><text:p>1</text:p></table:table-cell></table:table-row>"
+        )
+    };
+    let parts = [
+        r#"<table:table-column/><table:table-column table:visibility="collapse" table:number-columns-repeated="2"/>"#
+            .to_owned(),
+        row(r#"table:visibility="filter""#, ""),
+        row("", r#"table:style-name="s""#),
+        row("", ""),
+    ];
+    for workbook in [
+        xlsx_with(cells, r#"<cols><col min="2" max="3" hidden="true"/></cols>"#, ""),
+        ods(&parts.concat()),
+    ] {
+        let table = table(&workbook, None).unwrap();
+        let marks: Vec<_> = table.rows.iter().map(|row| (row.is_hidden, row.is_struck)).collect();
+        assert_eq!(marks, [(true, false), (false, true), (false, false)]);
+        assert_eq!(table.hidden_columns, [1, 2].into());
+    }
 }
 
 #[test]

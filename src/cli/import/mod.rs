@@ -28,12 +28,12 @@ use crate::client::{Call, CallError, Client};
 const TAKES: Duration = Duration::from_secs(90);
 
 /// What a column can mean.
-const FIELDS: &str = "reference, customer, company, first-name, last-name, email, order, product, plan, license, id, key, \
-                      status, blocked, seats, own-seats, entitlements, starts, ends, term, first-use-term, late, \
-                      updates-until, user, ignore";
+const FIELDS: &str = "reference, customer, company, first-name, last-name, email, recipient, order, product, plan, \
+                      license, id, key, status, blocked, seats, quantity, own-seats, entitlements, starts, ends, term, \
+                      first-use-term, late, updates-until, user, ignore";
 
 /// The options that solve the problems of a field of the request.
-const REMEDIES: [(&str, &str); 5] = [
+const REMEDIES: [(&str, &str); 6] = [
     (
         "columns",
         "Say what a column means with --column THEIRS=OURS, such as --column Company=reference.",
@@ -44,7 +44,11 @@ const REMEDIES: [(&str, &str); 5] = [
     ),
     (
         "plan",
-        "--plan gives the plan for all rows that name none of this server.",
+        "--plan gives the plan for all rows that name none of this server, and --value COLUMN:THEIRS=OURS for one name.",
+    ),
+    (
+        "values",
+        "Say what a value means with --value COLUMN:THEIRS=OURS, such as --value Status:open=active.",
     ),
     (
         "dates",
@@ -61,6 +65,7 @@ Examples:
   usher import licenses.xlsx --check
   usher import shop-export.csv --plan coditect:pro --mail-keys
   usher import kunden.ods --column Ablauf=ends --column Bemerkung=ignore
+  usher import orders.csv --value Tier:Gold=coditect:pro --value Tier:Sticker=skip
   usher import corrected.csv --update
 
 The table has a row of headings and one row for each license:
@@ -98,6 +103,10 @@ pub(super) struct Import {
     #[arg(long, value_name = "THEIRS=OURS", value_parser = column)]
     column: Vec<Value>,
 
+    /// What a value in a column means, such as Tier:Gold=pro; skip leaves its rows out; can be repeated
+    #[arg(long, value_name = "COLUMN:THEIRS=OURS", value_parser = value)]
+    value: Vec<Value>,
+
     /// The order in dates such as 3/4/2027, for columns whose other dates do not settle it
     #[arg(long, value_name = "ORDER", value_parser = ["dmy", "mdy", "ymd"])]
     dates: Option<String>,
@@ -129,6 +138,14 @@ fn column(text: &str) -> Result<Value, String> {
         .find(|field| spreadsheet::letters(field) == spreadsheet::letters(ours));
     let field = field.ok_or_else(|| format!("after the =, write one of {FIELDS}"))?;
     Ok(json!({"heading": pasted::name(heading), "field": field.replace('-', "_")}))
+}
+
+fn value(text: &str) -> Result<Value, String> {
+    let parts = text
+        .rsplit_once('=')
+        .and_then(|(cell, ours)| Some((cell.split_once(':')?, ours.trim())));
+    let ((heading, value), ours) = parts.ok_or("write COLUMN:THEIRS=OURS, such as Tier:Gold=pro")?;
+    Ok(json!({"heading": pasted::name(heading), "value": value, "means": (ours != "skip").then_some(ours)}))
 }
 
 impl Import {
@@ -178,6 +195,11 @@ impl Import {
             &mut body,
             "columns",
             Some(self.column.clone()).filter(|all| !all.is_empty()),
+        );
+        set(
+            &mut body,
+            "values",
+            Some(self.value.clone()).filter(|all| !all.is_empty()),
         );
         set(&mut body, "dates", self.dates.clone());
         set(&mut body, "sheet", self.sheet.clone());

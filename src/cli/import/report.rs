@@ -60,12 +60,13 @@ fn date(license: &Value, member: &str, edge: Edge, zone: &TimeZone) -> Cell {
 }
 
 fn preview(page: Page, report: &Value, zone: &TimeZone) -> String {
+    let has_updates = items(report, "licenses").any(|license| license["updates_until"].is_string());
     let row = |license: &Value| {
         let seats = match license["seats"].as_u64() {
             None => "plan".to_owned(),
             Some(_) => seats_text(license, "/seats"),
         };
-        vec![
+        let mut cells = vec![
             Cell::number(&license["row"]),
             cell(license, "/state"),
             cell(license, "/reference"),
@@ -84,10 +85,15 @@ fn preview(page: Page, report: &Value, zone: &TimeZone) -> String {
             },
             Cell::new(format!("…{}", text(license, "/key_hint"))),
             Cell::number(items(license, "users").count()),
-        ]
+        ];
+        cells.extend(has_updates.then(|| match license["updates_until"] {
+            Value::Null => Cell::new("forever"),
+            _ => date(license, "/updates_until", Edge::Ends, &TimeZone::UTC),
+        }));
+        cells
     };
     let rows: Vec<_> = items(report, "licenses").map(row).collect();
-    let headings = [
+    let mut headings = vec![
         "ROW",
         "LICENSE",
         "REFERENCE",
@@ -99,6 +105,7 @@ fn preview(page: Page, report: &Value, zone: &TimeZone) -> String {
         "KEY",
         "USERS",
     ];
+    headings.extend(has_updates.then_some("UPDATES UNTIL"));
     if rows.is_empty() {
         String::new()
     } else {

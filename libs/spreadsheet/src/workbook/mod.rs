@@ -1,12 +1,18 @@
 //! Reads one sheet of a workbook. Both formats are archives of XML, and are read as streams.
 
 mod archive;
+mod layout;
 mod ods;
 mod xlsx;
+mod xlsx_layout;
 
 use std::io::Cursor;
 
+use quick_xml::XmlVersion;
+use quick_xml::events::BytesStart;
 use zip::ZipArchive;
+
+use layout::Layout;
 
 use crate::fault::Fault;
 use crate::row::{IsHeading, Row, TITLES_MAX, collect, find_headings};
@@ -14,12 +20,12 @@ use crate::row::{IsHeading, Row, TITLES_MAX, collect, find_headings};
 /// The maximum number of sheets.
 const SHEETS_MAX: usize = 100;
 
-/// The names of the visible sheets, and the name and the rows of the chosen one.
+/// The names of the visible sheets, and the name, the stored rows and the layout of the chosen one.
 pub(crate) fn read(
     bytes: &[u8],
     wanted: Option<&str>,
     is_heading: IsHeading<'_>,
-) -> Result<(Vec<String>, String, Vec<Row>), Fault> {
+) -> Result<(Vec<String>, String, Vec<Row>, Layout), Fault> {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(Fault::damaged)?;
     archive::check_size(&mut archive)?;
     let mut sheets = Sheets {
@@ -28,12 +34,16 @@ pub(crate) fn read(
         names: Vec::new(),
         best: None,
     };
-    match archive.by_name("content.xml") {
-        Ok(content) => ods::read(content, &mut sheets)?,
-        Err(_) => xlsx::read(bytes, &mut sheets)?,
-    }
+    let layout = match archive.by_name("content.xml") {
+        Ok(content) => Some(ods::read(content, &mut sheets)?),
+        Err(_) => xlsx::read(bytes, &mut sheets).map(|()| None)?,
+    };
     match sheets.best {
-        Some(best) => Ok((sheets.names, best.name, best.rows?)),
+        Some(Sheet { name, rows, .. }) => {
+            let rows = rows?;
+            let layout = layout.map_or_else(|| xlsx_layout::read(&mut archive, &name), Ok)?;
+            Ok((sheets.names, name, rows, layout))
+        }
         None if wanted.is_some() => Err(Fault::NoSheet(sheets.names)),
         None => Err(Fault::Empty),
     }
@@ -55,8 +65,8 @@ struct Sheet {
 }
 
 impl Sheets<'_> {
-    /// Reads as many rows of a sheet as are needed to judge it, and the rest if it is the best.
-    fn offer(&mut self, name: &str, mut rows: impl Iterator<Item = Result<Row, Fault>>) -> Result<(), Fault> {
+    /// Reads as many rows of a sheet as are needed to judge it, and the rest if it is the best so far. Returns whether it is.
+    fn offer(&mut self, name: &str, mut rows: impl Iterator<Item = Result<Row, Fault>>) -> Result<bool, Fault> {
         if self.names.len() == SHEETS_MAX {
             return Err(Fault::UnpacksTooLarge);
         }
@@ -64,17 +74,17 @@ impl Sheets<'_> {
         self.names.push(name.clone());
         let is_other = |wanted: &str| wanted.trim().to_lowercase() != name.trim().to_lowercase();
         if self.wanted.is_some_and(is_other) {
-            return Ok(());
+            return Ok(false);
         }
         let first = collect(rows.by_ref().take(TITLES_MAX + 1))?;
         let Some(((known_headings, _), _)) = find_headings(&first, self.is_heading) else {
-            return Ok(());
+            return Ok(false);
         };
-        if self
+        let is_best = self
             .best
             .as_ref()
-            .is_none_or(|best| known_headings > best.known_headings)
-        {
+            .is_none_or(|best| known_headings > best.known_headings);
+        if is_best {
             self.best = None;
             self.best = Some(Sheet {
                 name,
@@ -82,8 +92,16 @@ impl Sheets<'_> {
                 rows: collect(first.into_iter().map(Ok).chain(rows)),
             });
         }
-        Ok(())
+        Ok(is_best)
     }
+}
+
+fn attribute(tag: &BytesStart<'_>, name: &str) -> Result<Option<String>, Fault> {
+    let Some(found) = tag.try_get_attribute(name).map_err(Fault::damaged)? else {
+        return Ok(None);
+    };
+    let value = found.normalized_value(XmlVersion::Implicit1_0);
+    Ok(Some(value.map_err(Fault::damaged)?.into_owned()))
 }
 
 /// A number as text. A spreadsheet keeps 15 digits, so a longer one is written as it shows it: as rounded.

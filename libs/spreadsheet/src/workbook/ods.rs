@@ -5,34 +5,48 @@
 use std::collections::BTreeSet;
 use std::io::{BufReader, Read};
 
+use quick_xml::Reader;
 use quick_xml::escape::resolve_predefined_entity;
 use quick_xml::events::{BytesRef, BytesStart, Event};
-use quick_xml::{Reader, XmlVersion};
 
-use super::{SHEETS_MAX, Sheets, number};
+use super::layout::Layout;
+use super::{SHEETS_MAX, Sheets, attribute, number};
 use crate::fault::Fault;
 use crate::formula::unguarded;
+use crate::numbers::NOT_CALCULATED;
 use crate::row::{COLUMNS_MAX, Row};
 
 /// The maximum length of a cell's text.
 const CELL_BYTES_MAX: usize = 1 << 20;
 
+/// The maximum number of styles that count as striking text through, and of the bytes in their names.
+const STRUCK_MAX: usize = 1_000;
+
 struct Content<R> {
     xml: Reader<BufReader<R>>,
     buffer: Vec<u8>,
+    /// The styles that strike text through.
+    struck: BTreeSet<String>,
+    /// The layout of the current sheet, and the number of columns that it has described.
+    layout: Layout,
+    columns: usize,
 }
 
-pub(super) fn read(content: impl Read, sheets: &mut Sheets<'_>) -> Result<(), Fault> {
+/// Returns the layout of the chosen sheet.
+pub(super) fn read(content: impl Read, sheets: &mut Sheets<'_>) -> Result<Layout, Fault> {
     let mut content = Content {
         xml: Reader::from_reader(BufReader::new(content)),
         buffer: Vec::new(),
+        struck: BTreeSet::new(),
+        layout: Layout::default(),
+        columns: 0,
     };
     content.xml.config_mut().expand_empty_elements = true;
-    let (mut style, mut hidden) = (None, BTreeSet::new());
+    let (mut style, mut hidden, mut chosen) = (None, BTreeSet::new(), Layout::default());
     loop {
         let tag = match content.next()? {
             Event::Start(tag) => tag,
-            Event::Eof => return Ok(()),
+            Event::Eof => return Ok(chosen),
             _ => continue,
         };
         match tag.name().0 {
@@ -40,9 +54,20 @@ pub(super) fn read(content: impl Read, sheets: &mut Sheets<'_>) -> Result<(), Fa
             "style:table-properties" if attribute(&tag, "table:display")?.as_deref() == Some("false") => {
                 hidden.extend(style.take().filter(|_| hidden.len() < SHEETS_MAX));
             }
+            "style:text-properties"
+                if attribute(&tag, "style:text-line-through-style")?.is_some_and(|line| line != "none") =>
+            {
+                let name = style
+                    .take()
+                    .filter(|name| name.len().max(content.struck.len()) < STRUCK_MAX);
+                content.struck.extend(name);
+            }
             "table:table" if attribute(&tag, "table:style-name")?.is_none_or(|style| !hidden.contains(&style)) => {
                 let name = attribute(&tag, "table:name")?.unwrap_or_default();
-                sheets.offer(&name, content.rows())?;
+                (content.layout, content.columns) = (Layout::default(), 0);
+                if sheets.offer(&name, content.rows())? {
+                    chosen = std::mem::take(&mut content.layout);
+                }
             }
             _ => {}
         }
@@ -83,18 +108,35 @@ impl<R: Read> Content<R> {
     /// The next row with the number of the one above it, and how often it is repeated.
     fn row(&mut self, above: u64) -> Result<Option<(Row, u64)>, Fault> {
         let (mut row, mut repeats, mut column) = (Row::new(above), 1, 0);
+        let mut row_style = None;
         loop {
             match self.inner()? {
+                Event::Start(tag) if tag.name().0 == "table:table-column" => {
+                    let (columns, is_hidden) = (count(&tag, "table:number-columns-repeated")?, is_hidden(&tag)?);
+                    let first = self.columns;
+                    self.columns = first.saturating_add(columns);
+                    self.layout
+                        .hide_columns(first..if is_hidden { self.columns } else { first });
+                }
                 Event::Start(tag) if tag.name().0 == "table:table-row" => {
+                    (row.is_hidden, row_style) = (is_hidden(&tag)?, attribute(&tag, "table:default-cell-style-name")?);
                     // A row that is dropped would not count towards any limit.
                     repeats = count(&tag, "table:number-rows-repeated")?.max(1) as u64;
                 }
                 Event::Start(tag) if matches!(tag.name().0, "table:table-cell" | "table:covered-table-cell") => {
                     let (cells, value) = (count(&tag, "table:number-columns-repeated")?, value(&tag)?);
-                    let text = value.text(&self.shown()?);
+                    let (rows, style) = (
+                        count(&tag, "table:number-rows-spanned")?,
+                        attribute(&tag, "table:style-name")?,
+                    );
+                    let text = value.text(self.shown()?);
                     let end = cells.saturating_add(column).min(COLUMNS_MAX + 1);
                     if !pasted::trimmed(&text).is_empty() {
                         (column..end).try_for_each(|column| row.push(column, &text))?;
+                        let style = style.as_ref().or(row_style.as_ref());
+                        row.is_struck |= style.is_some_and(|style| self.struck.contains(style));
+                        self.layout
+                            .merge(above.saturating_add(1), column, above.saturating_add(rows as u64))?;
                     }
                     column = end.min(COLUMNS_MAX);
                 }
@@ -105,13 +147,15 @@ impl<R: Read> Content<R> {
         }
     }
 
-    /// The text that a cell shows: its own paragraphs, without those of comments and drawings.
-    fn shown(&mut self) -> Result<String, Fault> {
+    /// The text that a cell shows: its own paragraphs, without those of comments and drawings. `None` without a paragraph.
+    fn shown(&mut self) -> Result<Option<String>, Fault> {
+        let mut has_paragraph = false;
         let (mut text, mut depth, mut is_shown) = (String::new(), 0_usize, false);
         while text.len() <= CELL_BYTES_MAX {
             match self.inner()? {
                 Event::Start(tag) => {
                     is_shown |= depth == 0 && tag.name().0 == "text:p";
+                    has_paragraph |= is_shown;
                     depth += 1;
                     match tag.name().0 {
                         "text:p" | "text:line-break" if is_shown && !text.is_empty() => text.push('\n'),
@@ -120,7 +164,7 @@ impl<R: Read> Content<R> {
                         _ => {}
                     }
                 }
-                Event::End(_) if depth == 0 => return Ok(text),
+                Event::End(_) if depth == 0 => return Ok(has_paragraph.then_some(text)),
                 Event::End(_) => {
                     depth -= 1;
                     is_shown &= depth > 0;
@@ -137,6 +181,8 @@ impl<R: Read> Content<R> {
 /// What a cell stores beside the text that it shows, which depends on the language.
 enum Value {
     Shown,
+    /// A formula without a stored value. It has a paragraph if its result is an empty text.
+    Formula,
     Number(f64),
     Exact(String),
 }
@@ -152,29 +198,28 @@ fn value(cell: &BytesStart<'_>) -> Result<Value, Fault> {
         Some("date") => attribute(cell, "office:date-value")?
             .map(|date| Value::Exact(date.trim_end_matches("T00:00:00").replace('T', " "))),
         Some("boolean") => attribute(cell, "office:boolean-value")?.map(Value::Exact),
+        None => attribute(cell, "table:formula")?.map(|_| Value::Formula),
         _ => None,
     };
     Ok(value.unwrap_or(Value::Shown))
 }
 
 impl Value {
-    fn text(self, shown: &str) -> String {
+    fn text(self, paragraphs: Option<String>) -> String {
+        let (has_paragraph, shown) = (paragraphs.is_some(), paragraphs.unwrap_or_default());
         match self {
-            Self::Shown => unguarded(shown),
+            Self::Formula if !has_paragraph => NOT_CALCULATED.to_owned(),
+            Self::Shown | Self::Formula => unguarded(&shown),
             // A format can add leading zeros.
-            Self::Number(value) if shown.trim_start_matches('0') == number(value) => shown.to_owned(),
+            Self::Number(value) if shown.trim_start_matches('0') == number(value) => shown,
             Self::Number(value) => number(value),
             Self::Exact(text) => text,
         }
     }
 }
 
-fn attribute(tag: &BytesStart<'_>, name: &str) -> Result<Option<String>, Fault> {
-    let Some(found) = tag.try_get_attribute(name).map_err(Fault::damaged)? else {
-        return Ok(None);
-    };
-    let value = found.normalized_value(XmlVersion::Implicit1_0);
-    Ok(Some(value.map_err(Fault::damaged)?.into_owned()))
+fn is_hidden(tag: &BytesStart<'_>) -> Result<bool, Fault> {
+    Ok(attribute(tag, "table:visibility")?.is_some_and(|visibility| visibility != "visible"))
 }
 
 fn count(tag: &BytesStart<'_>, name: &str) -> Result<usize, Fault> {

@@ -45,7 +45,10 @@ fn next_row(
         let (line, column) = cell.get_position();
         let number = u64::from(line) + 1;
         let before = (number != row.number).then(|| std::mem::replace(row, Row::new(number)));
-        row.push(column as usize, &text(cell.get_value(), cells.styles().get(style)))?;
+        let style = cells.styles().get(style);
+        row.push(column as usize, &text(cell.get_value(), style))?;
+        let font = style.and_then(|style| style.font.as_ref());
+        row.is_struck |= row.get(column as usize).is_some() && font.is_some_and(calamine::Font::has_strikethrough);
         if let Some(before) = before.filter(|before| !before.is_empty()) {
             return Ok(Some(before));
         }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use jiff::civil::Time;
+use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 use licensing::time::At;
 use pasted::{DayOrTime, Edge, excerpt};
@@ -40,6 +40,8 @@ pub(super) struct Calendar {
     /// The zone in which days begin and end.
     zone: TimeZone,
     orders: BTreeMap<Field, DateOrders>,
+    /// The columns of a workbook that have dates such as `31/12/2027` as text.
+    with_texts: Vec<Field>,
 }
 
 impl Calendar {
@@ -53,7 +55,17 @@ impl Calendar {
             (field, others.fold(orders.narrowed(given), DateOrders::narrowed))
         });
         let orders = settled.into();
-        Self { now, zone, orders }
+        let is_workbook = rows.first().is_some_and(|row| row.sheet.table.sheet.is_some());
+        let with_texts = own
+            .into_iter()
+            .filter(|(_, orders)| is_workbook && *orders != DateOrders::ANY);
+        let with_texts = with_texts.map(|(field, _)| field).collect();
+        Self {
+            now,
+            zone,
+            orders,
+            with_texts,
+        }
     }
 
     pub(super) fn read(&self, row: Row<'_>, field: Field) -> Option<When> {
@@ -65,6 +77,14 @@ impl Calendar {
         }
         if is_blank(cell) {
             return None;
+        }
+        // A spreadsheet that expects another order converts only the dates that fit it, and leaves the others as text.
+        let converted = cell.get(..10).and_then(|day| day.parse::<Date>().ok());
+        if self.with_texts.contains(&field) && converted.is_some_and(|day| day.day() <= 12 && day.day() != day.month())
+        {
+            row.note(
+                "Some dates of a column are text, so the spreadsheet may have swapped day and month of the others",
+            );
         }
         row.read(field, |text| {
             if is_never(text) {

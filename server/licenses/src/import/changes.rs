@@ -13,6 +13,7 @@ use licensing::write::Write;
 use usher_api::http::id::Id;
 use usher_api::http::time::Timestamp;
 
+use super::calendar::When;
 use super::customers::Customer;
 use super::differences::{self, Comparison};
 use super::headings::Field;
@@ -140,6 +141,7 @@ impl<'a> Builder<'a> {
             starts_at: None,
             expires_at: None,
             first_use_term_seconds: license.terms.first_use_term.map(Span::secs_ceil),
+            updates_until: license.terms.updates_until.and_then(When::at).map(Timestamp),
             users: license.users.keys().cloned().collect(),
             license_key: Some(key.reveal().to_owned()),
             key_hint: key.hint().to_owned(),
@@ -159,6 +161,9 @@ impl<'a> Builder<'a> {
                     .waiting_term()
                     .filter(|_| shown.expires_at.is_none());
                 shown.first_use_term_seconds = term.map(Span::secs_ceil);
+                if !matches!(shown.state, ImportState::Updated) || license.terms.updates_until.is_none() {
+                    shown.updates_until = ledger.dates(stored.id).updates_until.map(Timestamp);
+                }
                 if stored.key != hash {
                     shown.license_key = None;
                     row.note(OTHER_KEY);

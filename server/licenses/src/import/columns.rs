@@ -21,6 +21,8 @@ pub(super) struct Columns {
     places: BTreeMap<Field, Vec<usize>>,
     /// Whether the table is one of usher's own lists.
     pub(super) is_exported: bool,
+    /// Whether a quantity counts packs of a plan's seats, whatever the plan: in a shop's export, or by the request.
+    pub(super) counts_packs: bool,
 }
 
 impl Columns {
@@ -35,6 +37,7 @@ impl Columns {
             fields: vec![None; table.headings.len()],
             places: BTreeMap::new(),
             is_exported: false,
+            counts_packs: request.columns.iter().any(|choice| choice.field == Field::Quantity),
         };
         for choice in &request.columns {
             columns.choose(table, choice)?;
@@ -70,14 +73,13 @@ impl Columns {
     }
 
     fn choose(&mut self, table: &Table, ColumnChoice { heading, field }: &ColumnChoice) -> Result<(), ApiError> {
-        let (headings, wanted) = (|| table.headings.iter(), letters(heading));
-        let exact = headings().position(|known| **known == **heading);
-        let heading = pasted::excerpt(heading);
-        let problem = match exact.or_else(|| headings().position(|known| letters(known) == wanted)) {
-            None => format!("there is no column {heading}; the headings are {}", listed(headings())),
-            Some(at) if self.fields[at].is_some() => format!("the column {heading} is given twice; give it once"),
-            Some(_) if self.is_taken(*field) => format!("two columns are given for {}; give one", field.heading()),
-            Some(at) => {
+        let problem = match find(table, heading) {
+            Err(problem) => problem,
+            Ok(at) if self.fields[at].is_some() => {
+                format!("the column {} is given twice; give it once", pasted::excerpt(heading))
+            }
+            Ok(_) if self.is_taken(*field) => format!("two columns are given for {}; give one", field.heading()),
+            Ok(at) => {
                 self.set(at, *field);
                 return Ok(());
             }
@@ -135,6 +137,7 @@ impl Columns {
         let is_unused = |heading: &&String| meaning(heading).is_some_and(|(field, _)| field == Field::Ignore);
         // Shops export dozens of columns about payments and marketing.
         let is_of_shop = self.place(Field::Key).is_some() && table.headings.iter().filter(is_unused).count() >= 4;
+        self.counts_packs |= is_of_shop;
         // Without a known column of ends, any column of dates may be it.
         let mut has_dates = vec![None; table.headings.len()];
         let searched = table
@@ -158,6 +161,8 @@ impl Columns {
                 unknown.push(heading);
             } else if !self.is_read(at) && !is_silent {
                 findings.note_value("These columns are ignored", heading);
+            } else if self.is_read(at) && has_values[at] && table.hidden_columns.contains(&at) {
+                findings.note_value("These columns are hidden in the workbook, but are read", heading);
             }
         }
         if !unknown.is_empty() {
@@ -188,6 +193,20 @@ impl Columns {
         }
         columns
     }
+}
+
+/// The column that a request means by a heading.
+pub(super) fn find(table: &Table, heading: &str) -> Result<usize, String> {
+    let (headings, wanted) = (|| table.headings.iter(), letters(heading));
+    let exact = headings().position(|known| known == heading);
+    let found = exact.or_else(|| headings().position(|known| letters(known) == wanted));
+    found.ok_or_else(|| {
+        format!(
+            "there is no column {}; the headings are {}",
+            pasted::excerpt(heading),
+            listed(headings())
+        )
+    })
 }
 
 fn looks_like_end(value: &str) -> bool {

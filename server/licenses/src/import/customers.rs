@@ -23,10 +23,19 @@ pub(super) struct Said {
     pub(super) reference: Option<String>,
     pub(super) name: Option<String>,
     pub(super) email: Option<String>,
+    /// The reference that the customer has if an import knew only its order.
+    order: Option<String>,
 }
 
 impl Said {
     pub(super) fn of(row: Row<'_>) -> Self {
+        if let email @ Some(_) = row.address(Field::Recipient) {
+            row.note("A gift belongs to its recipient, not to its buyer");
+            return Self {
+                email,
+                ..Self::default()
+            };
+        }
         let email = row.address(Field::Email);
         // Shops give all guests the number 0.
         let is_guest = |reference: &String| reference == "0" && (email.is_some() || row.sheet.has(Field::Order));
@@ -41,8 +50,15 @@ impl Said {
         let name = row
             .text::<Name>(Field::Company)
             .or_else(|| row.text::<Name>(Field::Customer));
+        let is_needed = reference.is_none() && email.is_none();
+        let order = if is_needed {
+            order()
+        } else {
+            row.get(Field::Order).map(|order| format!("order {order}"))
+        };
         Self {
-            reference: reference.or_else(|| email.is_none().then(order)?),
+            reference: reference.or_else(|| order.clone().filter(|_| is_needed)),
+            order,
             name: name.or_else(person),
             email,
         }
@@ -69,13 +85,22 @@ impl Customer<'_> {
 
     /// The stored name. A new customer without a name is called by its address or its reference.
     pub(super) fn name(&self) -> String {
-        let Said { reference, name, email } = &self.said;
+        let Said {
+            reference, name, email, ..
+        } = &self.said;
         let new = name.as_deref().or(email.as_deref()).or(reference.as_deref());
         let name = self
             .stored
             .as_ref()
             .map_or(new.unwrap_or_default(), |stored| &stored.name);
         name.chars().take(200).collect()
+    }
+
+    /// Whether it is stored, and called by its reference.
+    fn is_nameless(&self) -> bool {
+        self.stored
+            .as_ref()
+            .is_some_and(|stored| stored.reference.as_ref() == Some(&stored.name))
     }
 
     /// Whether a row has this customer's name, and its address. `None` where one of the two has none.
@@ -121,7 +146,7 @@ impl<'a> Customers<'a> {
     /// The stored customers that these rows can mean by their references, addresses and names.
     pub(super) fn stored<'s>(api: &Api, rows: impl Iterator<Item = &'s Said>) -> Self {
         let texts = rows
-            .flat_map(|said| [&said.reference, &said.email, &said.name])
+            .flat_map(|said| [&said.reference, &said.email, &said.name, &said.order])
             .flatten();
         let texts: HashSet<String> = texts.map(|text| email::canonical(text)).collect();
         let ids: HashSet<CustomerId> = texts.iter().filter_map(|text| text.parse().ok()).collect();
@@ -186,7 +211,10 @@ impl<'a> Customers<'a> {
             (Some(reference), _) => self.by_new_reference(api, row, reference, &said),
             (None, Some(address)) => self.by_address(api, row, address, &said, owner)?,
             (None, None) => {
-                if owner.is_none() && !row.is_refused() {
+                let is_in_stock = row.sheet.has(Field::Order) && row.get(Field::Key).is_some() && said.name.is_none();
+                if owner.is_none() && is_in_stock {
+                    row.note("Keys without an order and a customer were not sold, and are left out");
+                } else if owner.is_none() && !row.is_refused() {
                     let problem = "missing; give your own number for the customer, or an e-mail address";
                     row.refuse_with(Field::Reference, problem, Some(ImportOption::Columns));
                 }
@@ -260,6 +288,12 @@ impl<'a> Customers<'a> {
         let same_name = self.free_by_name.get(said.name.as_deref());
         if let Some(at) = only(self.free_by_email.get(said.email.as_deref())) {
             return Some(at);
+        }
+        let by_order = only(self.by_reference.get(said.order.as_deref()));
+        if by_order
+            .is_some_and(|at| !self.all[at].agrees_with(said).contains(&Some(false)) || self.all[at].is_nameless())
+        {
+            return by_order;
         }
         // Anybody can sign up with a company's name, but then has an address.
         let by_name = only(same_name).filter(|at| {

@@ -9,6 +9,7 @@ use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use licensing::version::Feature;
 use licensing::write::Write;
+use usher_api::counting::{LicenseKind, UNLIMITED};
 use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Edit;
@@ -20,7 +21,7 @@ use super::headings::Field;
 use super::recognise::identity;
 use super::report::ImportDifference;
 use super::status::Status;
-use super::terms::{DAY, SEATS_MAX};
+use super::terms::DAY;
 use super::wanted::{Context, License, LicenseName};
 use crate::catalogue::entitlement_edits::merged;
 use crate::catalogue::entitlements::EntitlementsBody;
@@ -196,7 +197,7 @@ impl<'a> Comparison<'a> {
             .filter(|before| before.id != plan.id)
         {
             let activates = |plan| self.ledger.activation_terms(plan).is_some();
-            let obstacle = if before.product != plan.product || before.is_trial || plan.is_trial {
+            let obstacle = if before.product != plan.product || [before.kind, plan.kind].contains(&LicenseKind::Trial) {
                 Some("a license cannot move to another product, or from or to a trial")
             } else if self.ledger.site().is_some() {
                 Some("the grant sets the plans of a site")
@@ -221,7 +222,7 @@ impl<'a> Comparison<'a> {
             let obstacle = self.refusal(&Command::UpdateLicense(with_seats));
             let texts = [stored.seats, seats].map(|seats| match seats {
                 None => format!("{plan_seats}, as the plan"),
-                Some(SEATS_MAX) => "unlimited".to_owned(),
+                Some(UNLIMITED) => "unlimited".to_owned(),
                 Some(seats) => seats.to_string(),
             });
             if self.differs(Field::Seats, texts, obstacle.as_deref()) {

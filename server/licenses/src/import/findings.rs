@@ -30,6 +30,7 @@ impl Findings {
         self.add(ImportProblem {
             row: None,
             column: None,
+            value: None,
             problem,
             more_rows: 0,
             option: Some(option),

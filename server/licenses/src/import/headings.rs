@@ -18,6 +18,7 @@ pub(crate) enum Field {
     FirstName,
     LastName,
     Email,
+    Recipient,
     Order,
     Product,
     Plan,
@@ -27,6 +28,7 @@ pub(crate) enum Field {
     Status,
     Blocked,
     Seats,
+    Quantity,
     OwnSeats,
     Entitlements,
     Starts,
@@ -41,7 +43,7 @@ pub(crate) enum Field {
 
 /// Each field with its usual headings, and with those that count, in this order, only if it has no other column. The
 /// first usual heading is the field's name.
-const HEADINGS: [(Field, &str, &str); 25] = [
+const HEADINGS: [(Field, &str, &str); 27] = [
     (
         Field::Reference,
         "Reference, customer reference, customer number",
@@ -73,6 +75,11 @@ const HEADINGS: [(Field, &str, &str); 25] = [
         "email address, customer email address, contact email, purchase email, buyer email, billing email, mail, \
          e-mail-adresse",
     ),
+    (
+        Field::Recipient,
+        "Recipient",
+        "giftee email, gift recipient, recipient email",
+    ),
     (Field::Order, "Order", "order id, order number, order no, purchase id"),
     (
         Field::Product,
@@ -103,8 +110,10 @@ const HEADINGS: [(Field, &str, &str); 25] = [
         Field::Seats,
         "Seats",
         "activation limit, activations limit, max activations, maximum activations, allowed activations, \
-         times activated max, max machines, seat limit, max seats, number of seats, max users, quantity, qty, users",
+         times activated max, max machines, seat limit, max seats, number of seats, max users, users, computers, devices, \
+         machines, max computers, max devices, device limit, quota",
     ),
+    (Field::Quantity, "Quantity", "qty"),
     (Field::OwnSeats, "Own seats", ""),
     (Field::Entitlements, "Entitlements", ""),
     (

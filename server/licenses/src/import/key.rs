@@ -31,6 +31,14 @@ pub(super) fn read(row: Row<'_>) -> Option<LicenseKey> {
 }
 
 fn parse(text: &str) -> Result<LicenseKey, String> {
+    if is_list(text) {
+        return Err("it has several keys; give each its own row".to_owned());
+    }
+    // An apostrophe keeps a spreadsheet from reading a text as a number.
+    let text = text
+        .strip_prefix('\'')
+        .filter(|rest| !rest.contains('\''))
+        .unwrap_or(text);
     let key = LicenseKey::parse_any(text).map_err(|fault| match fault {
         pasted::Fault::Incomplete { .. } => {
             format!("it has fewer than {KEY_CHARS_MIN} characters and is easy to guess; leave it out to get a new key")
@@ -55,7 +63,27 @@ fn parse(text: &str) -> Result<LicenseKey, String> {
     Ok(key)
 }
 
+/// Whether a cell has several keys, and not one that is wrapped or written in groups.
+fn is_list(text: &str) -> bool {
+    let pieces: Vec<_> = text
+        .split([',', ';', '|', ' ', '\t', '\r', '\n'])
+        .filter(|piece| !piece.is_empty())
+        .collect();
+    let is_whole = |piece: &&str| is_plain(piece) && piece.len() >= KEY_CHARS_MIN && piece.trim_matches('-') == *piece;
+    let [first, others @ ..] = &pieces[..] else {
+        return false;
+    };
+    let dashes = |piece: &str| piece.bytes().map(|byte| byte == b'-').collect::<Vec<_>>();
+    let is_repeated = (first.contains('-') || (16..=40).contains(&first.len()))
+        && others.iter().all(|other| dashes(other) == dashes(first));
+    let is_separated = text.contains([',', ';', '|']) && text.contains(|one: char| one.is_ascii_digit());
+    !others.is_empty() && pieces.iter().all(is_whole) && (is_repeated || is_separated)
+}
+
+fn is_plain(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+}
+
 fn looks_like_key(text: &str) -> bool {
-    let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
-    is_plain && (text.len() >= 20 || (text.len() >= 12 && text.matches('-').count() >= 2))
+    is_plain(text) && (text.len() >= 20 || (text.len() >= 12 && text.matches('-').count() >= 2))
 }

@@ -16,6 +16,7 @@ mod headings;
 mod key;
 mod memory;
 mod new_license;
+mod other_goods;
 mod plans;
 mod read;
 mod recognise;
@@ -24,6 +25,7 @@ mod request;
 mod sheet;
 mod status;
 mod terms;
+mod values;
 mod wanted;
 mod work;
 

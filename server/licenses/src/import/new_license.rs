@@ -58,6 +58,9 @@ impl NewLicenses {
         if terms.starts.is_some_and(|start| start > ledger.at()) {
             row.note("Some new licenses start in the future");
         }
+        if plan.is_archived {
+            row.note("Some new licenses have an archived plan");
+        }
         let is_exported = row.sheet.columns.is_exported && row.get(Field::Id).is_some();
         if row.sheet.has(Field::UpdatesUntil) && terms.updates_until.is_none() && !row.sheet.columns.is_exported {
             row.note("New licenses without an end of updates get all updates");

@@ -4,7 +4,9 @@ use licensing::catalogue;
 use licensing::id::{PlanId, ProductId};
 use licensing::ledger::Ledger;
 use spreadsheet::letters;
+use usher_api::counting::LicenseKind;
 
+use crate::catalogue::archive::is_archived;
 use crate::catalogue::entitlements::EntitlementsBody;
 
 /// A plan with everything that people call it.
@@ -16,7 +18,8 @@ pub(super) struct Plan {
     pub(super) handle: String,
     pub(super) key_prefix: String,
     pub(super) seats: u32,
-    pub(super) is_trial: bool,
+    pub(super) kind: LicenseKind,
+    pub(super) is_archived: bool,
     /// The room that its tokens have for a license's own entitlements.
     pub(super) entitlement_bytes_max: usize,
     /// Its id, code and name, in lower case.
@@ -40,9 +43,8 @@ impl Plans {
                 handle: format!("{}:{}", product.code, plan.code),
                 key_prefix: product.key_prefix.to_string(),
                 seats: plan.terms.seats,
-                is_trial: ledger
-                    .activation_terms(plan.id)
-                    .is_some_and(|terms| terms.trial.is_some()),
+                kind: LicenseKind::of(ledger, plan.id),
+                is_archived: is_archived(ledger, plan.id),
                 entitlement_bytes_max: ledger.token_limits().bytes.saturating_sub(used),
                 names: [plan.id.to_string(), plan.code.to_string(), plan.name.to_lowercase()],
                 product_names: [
@@ -87,6 +89,14 @@ impl Plans {
 
     /// Finds a plan by its id, code, name or `product:plan`.
     pub(super) fn find(&self, product: Option<&str>, plan: &str) -> Result<&Plan, String> {
+        // Gumroad writes a variant in brackets.
+        let bare = plan.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
+        if let Some(Ok(found)) = bare
+            .filter(|bare| !bare.starts_with('('))
+            .map(|bare| self.find(product, bare.trim()))
+        {
+            return Ok(found);
+        }
         let (name, product_name) = (plan.to_lowercase(), product.map(str::to_lowercase));
         let called = self
             .0

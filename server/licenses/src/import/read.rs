@@ -13,18 +13,19 @@ use super::changes::{Changes, Stages};
 use super::columns::Columns;
 use super::findings::{Findings, listed};
 use super::headings::{Field, meaning};
-use super::memory;
 use super::plans::Plans;
 use super::report::{ImportOption, ImportPreview};
 use super::request::{CHOICES_MAX, ImportRequest};
 use super::sheet::Sheet;
 use super::wanted::{Context, Wanted};
+use super::{memory, other_goods, values};
 
 /// The preview with complete lists and keys, and the steps. They must not be proposed if there is a problem.
 pub(super) fn read(api: &Api, mut request: ImportRequest) -> Result<(ImportPreview, Stages), ApiError> {
     memory::check_file(api, &request.file)?;
-    let (table, mut findings) = (table(&mut request)?, Findings::default());
+    let (mut table, mut findings) = (table(&mut request)?, Findings::default());
     memory::check_rows(api, table.rows.len())?;
+    values::replace(&mut table, &request.values, &mut findings)?;
     let columns = Columns::of(&table, &request, &mut findings)?;
     let (plans, now) = api.cluster().ledger(|ledger| (Plans::of(ledger), ledger.at()));
     let default_plan = request.plan.as_ref().map(|plan| plans.find(None, pasted::name(plan)));
@@ -40,11 +41,12 @@ pub(super) fn read(api: &Api, mut request: ImportRequest) -> Result<(ImportPrevi
         columns,
         findings,
     };
-    let rows = if has_customers(&sheet) {
+    let mut rows = if has_customers(&sheet) {
         sheet.rows()
     } else {
         Vec::new()
     };
+    other_goods::leave_out(&mut rows, &plans);
     let calendar = Calendar::of(&rows, request.dates.map(Into::into), now, api.time_zone());
     let context = Context {
         api,

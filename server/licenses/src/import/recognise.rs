@@ -9,9 +9,11 @@ use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
 use pasted::LicenseKey;
 use usher_api::Api;
+use usher_api::counting::LicenseKind;
 
 use super::headings::Field;
 use super::plans::Plan;
+use super::report::ImportOption;
 use super::wanted::{Context, License, LicenseName, Wanted};
 use crate::licenses::list::by_reference;
 
@@ -55,6 +57,7 @@ pub(super) fn stored_licenses(wanted: &Wanted<'_>, context: &Context<'_>) -> Vec
         // The next step counts only what is still unclaimed.
         search.unclaimed.clear();
     }
+    search.refuse_doubling(wanted, &found);
     found
 }
 
@@ -73,6 +76,38 @@ impl Search<'_> {
             license
                 .row
                 .refuse(field, format!("row {first} is the same license; remove one of them"));
+        }
+    }
+
+    /// Refuses a table that an import has seen before, and that has gained a column with references or keys since.
+    fn refuse_doubling(&self, wanted: &Wanted<'_>, found: &[Option<LicenseId>]) {
+        let doubles = |license: &&License<'_>| {
+            let customer = wanted.customers.all[license.customer].id;
+            let (first, _) = derived(self.context.api, customer, license.plan, &LicenseName::None);
+            let stands =
+                |stored: &licensing::catalogue::License| !matches!(stored.status, LicenseStatus::Revoked { .. });
+            self.is_free(first, customer, license) && self.ledger(|ledger| ledger.license(first).is_some_and(stands))
+        };
+        let new = wanted.licenses.iter().zip(found).filter(|(_, found)| found.is_none());
+        let new = new
+            .map(|(license, _)| license)
+            .filter(|license| !license.terms.is_void());
+        let doubling: Vec<_> = new.filter(doubles).collect();
+        let [first, _, ..] = doubling[..] else { return };
+        if doubling.len() * 2 > wanted.licenses.len() {
+            let field = if first.terms.key.is_some() {
+                Field::Key
+            } else {
+                Field::License
+            };
+            let (rows, row, sheet) = (doubling.len(), first.row.number(), first.row.sheet);
+            let problem = format!(
+                "{rows} rows, such as row {row}, would get a second license beside one that was imported without the column \
+                 {}. If they mean that license, ignore the column. If they are further purchases, add a row without a \
+                 value in it for each first license",
+                sheet.heading(field).unwrap_or_else(|| field.heading())
+            );
+            sheet.findings.borrow_mut().refuse_table(problem, ImportOption::Columns);
         }
     }
 
@@ -150,7 +185,7 @@ impl Search<'_> {
         // A trial is no earlier form of a paid license.
         let plans = plans
             .of_product(license.plan.product)
-            .filter(|plan| !plan.is_trial && !license.plan.is_trial);
+            .filter(|plan| ![plan.kind, license.plan.kind].contains(&LicenseKind::Trial));
         let found = match &license.name {
             // The refund of another plan must not suspend a paid license.
             LicenseName::None if license.terms.is_void() => None,

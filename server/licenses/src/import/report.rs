@@ -45,6 +45,9 @@ pub(crate) struct ImportProblem {
     pub(super) row: Option<u64>,
     /// The column's heading.
     pub(super) column: Option<String>,
+    /// The unknown plan, product or status, for which `values` can give a meaning.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) value: Option<String>,
     /// What is wrong and what to do, for people.
     pub(super) problem: String,
     /// How many further rows have the same problem.
@@ -58,6 +61,7 @@ pub(crate) struct ImportProblem {
 #[serde(rename_all = "snake_case")]
 pub(crate) enum ImportOption {
     Columns,
+    Values,
     Plan,
     Dates,
     IgnoreUnknownColumns,
@@ -69,6 +73,7 @@ impl ImportProblem {
         let field = match self.option {
             None => "file",
             Some(ImportOption::Columns) => "columns",
+            Some(ImportOption::Values) => "values",
             Some(ImportOption::Plan) => "plan",
             Some(ImportOption::Dates) => "dates",
             Some(ImportOption::IgnoreUnknownColumns) => "ignore_unknown_columns",
@@ -172,6 +177,8 @@ pub(crate) struct ImportedLicense {
     pub(super) expires_at: Option<Timestamp>,
     /// How long it lasts from its first use, if that is still to come.
     pub(super) first_use_term_seconds: Option<u64>,
+    /// The end of its updates. `null` means all updates.
+    pub(super) updates_until: Option<Timestamp>,
     /// The addresses of the named seats in the table.
     pub(super) users: Vec<String>,
     /// The complete key. `null` in a check, and if the license has a key that did not come from this table.

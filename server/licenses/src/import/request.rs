@@ -24,6 +24,10 @@ pub(crate) struct ImportRequest {
     #[serde(default)]
     #[schema(max_items = 500)]
     pub(super) columns: Vec<ColumnChoice>,
+    /// What values mean, such as another system's names of plans.
+    #[serde(default)]
+    #[schema(max_items = 500)]
+    pub(super) values: Vec<ValueChoice>,
     /// The plan for rows that name no plan of this server.
     pub(super) plan: Option<Handle>,
     /// The order in dates such as `3/4/2027`, for columns whose other dates do not settle it.
@@ -39,7 +43,7 @@ pub(crate) struct ImportRequest {
     pub(super) ignore_unknown_columns: bool,
 }
 
-/// The maximum length of [`ImportRequest::columns`].
+/// The maximum length of [`ImportRequest::columns`] and of [`ImportRequest::values`].
 pub(super) const CHOICES_MAX: usize = 500;
 
 /// The meaning of a column.
@@ -50,6 +54,22 @@ pub(crate) struct ColumnChoice {
     /// The column's heading in the file.
     pub(super) heading: Handle,
     pub(super) field: Field,
+}
+
+/// The meaning of a value in a column.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(as = ImportValueChoice)]
+pub(crate) struct ValueChoice {
+    /// The column's heading in the file.
+    pub(super) heading: Handle,
+    /// The whole text of a cell, in any case. It can be empty.
+    #[schema(max_length = 200, pattern = r"^[\s\S]*$")]
+    pub(super) value: String,
+    /// The text that is read instead. `null` leaves the rows out.
+    #[serde(deserialize_with = "Option::deserialize")]
+    #[schema(max_length = 200, pattern = r"^[\s\S]*$", required)]
+    pub(super) means: Option<String>,
 }
 
 /// The order of day, month and year.

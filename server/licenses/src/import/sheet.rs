@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::ops::Deref;
 
 use serde::de::{DeserializeOwned, value};
-use spreadsheet::{Table, is_error, is_rounded, letters};
+use spreadsheet::{NOT_CALCULATED, Table, is_error, is_rounded, letters};
 use usher_node::email;
 
 use super::columns::Columns;
@@ -48,6 +48,14 @@ impl Sheet {
         }
         let last_read = (0..self.table.headings.len()).rfind(|at| self.columns.is_read(*at));
         rows.retain(|row| row.check_length(last_read) && row.cells.values().any(|(at, _)| self.columns.is_read(at)));
+        for row in &rows {
+            if row.cells.is_hidden {
+                row.note("Some rows are hidden in the workbook, but are read. To leave them out, delete them");
+            }
+            if row.cells.is_struck {
+                row.note("Some rows have values that are struck through, but are read. To leave them out, delete them");
+            }
+        }
         rows
     }
 
@@ -74,9 +82,9 @@ impl<'a> Row<'a> {
     }
 
     /// The headings and values of a field with several columns.
-    pub(super) fn all(self, field: Field) -> impl Iterator<Item = (&'a str, &'a str)> {
+    pub(super) fn all(self, field: Field) -> impl Iterator<Item = (&'a str, Option<&'a str>)> {
         let places = self.sheet.columns.places(field).iter();
-        places.filter_map(move |at| Some((&*self.sheet.table.headings[*at], self.cells.get(*at)?)))
+        places.map(move |at| (&*self.sheet.table.headings[*at], self.cells.get(*at)))
     }
 
     /// The value of a cell. `None` if it is empty or has a problem.
@@ -84,6 +92,11 @@ impl<'a> Row<'a> {
         let text = self.get(field)?;
         let value = if text.len() > VALUE_BYTES_MAX {
             Err(format!("it has more than {VALUE_BYTES_MAX} bytes; shorten it"))
+        } else if text == NOT_CALCULATED {
+            Err(
+                "the workbook has no result for its formula; open it in a spreadsheet, calculate it and save it"
+                    .to_owned(),
+            )
         } else if is_error(text) {
             let text = pasted::excerpt(text);
             Err(format!(
@@ -128,9 +141,21 @@ impl<'a> Row<'a> {
     /// Records a problem that an option of the import can solve.
     pub(super) fn refuse_with(self, field: Field, problem: impl Into<String>, option: Option<ImportOption>) {
         let column = self.sheet.heading(field).unwrap_or_else(|| field.heading());
+        self.refuse_cell(field, (column, None), problem, option);
+    }
+
+    /// Records a problem with a column's heading, and with the cell's value if a request can give that a meaning.
+    pub(super) fn refuse_cell(
+        self,
+        field: Field,
+        (column, value): (&str, Option<&str>),
+        problem: impl Into<String>,
+        option: Option<ImportOption>,
+    ) {
         let problem = ImportProblem {
             row: Some(self.number()),
             column: (field != Field::Ignore).then(|| column.to_owned()),
+            value: value.filter(|value| value.len() <= 200).map(str::to_owned),
             problem: problem.into(),
             more_rows: 0,
             option,

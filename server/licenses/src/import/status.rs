@@ -1,8 +1,11 @@
 //! The status of a license, in the words of usher and of other systems.
 
-use spreadsheet::letters;
+use std::collections::BTreeSet;
+
+use spreadsheet::{NOT_CALCULATED, letters};
 
 use super::headings::Field;
+use super::report::ImportOption;
 use super::sheet::Row;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,7 +25,7 @@ const WORDS: [(Status, &str); 6] = [
     (
         Status::Active,
         "active activated valid enabled expiring overdue sold delivered issued paid complete completed trial trialing \
-         unused notactivated aktiv",
+         unused notactivated granted pending aktiv",
     ),
     (Status::Inactive, "inactive"),
     (Status::NotStarted, "notstarted"),
@@ -34,49 +37,111 @@ const WORDS: [(Status, &str); 6] = [
     ),
 ];
 
-/// `None` if the row does not say.
-pub(super) fn read(row: Row<'_>) -> Option<Status> {
-    let status = row.read(Field::Status, |text| {
-        let word = letters(text);
-        let found = WORDS
-            .iter()
-            .find(|(_, words)| words.split(' ').any(|known| known == word));
-        found.map(|(status, _)| *status).ok_or_else(|| {
-            format!(
-                "{} is unknown; write active, expired, suspended or revoked",
-                pasted::excerpt(text)
-            )
-        })
-    });
-    if is_blocked(row) {
-        return Some(Status::Blocked);
-    }
-    status.or_else(|| row.all(Field::Blocked).next().map(|_| Status::Active))
+/// The headings of [`Field::Blocked`] under which yes means that a license works.
+const ALLOWING: [&str; 4] = ["enabled", "licensekeyenabled", "active", "isactive"];
+
+/// Reads the status in the rows of one table.
+pub(super) struct Reader {
+    /// The columns such as `Active` that have only yes and empty cells. There, an empty cell means no.
+    marked: BTreeSet<String>,
 }
 
-/// Whether a column of yes and no blocks the license.
-fn is_blocked(row: Row<'_>) -> bool {
-    let (mut is_blocked, mut is_disputed, mut is_won) = (false, false, false);
-    for (heading, text) in row.all(Field::Blocked) {
-        let is_yes = match &*letters(text) {
-            "1" | "true" | "t" | "yes" | "y" | "x" | "ja" | "wahr" => true,
-            "0" | "false" | "f" | "no" | "n" | "nein" | "falsch" => false,
-            "" | "null" => continue,
-            _ => {
-                let problem = format!(
-                    "{} in {heading} is neither yes nor no; write one of them",
-                    pasted::excerpt(text)
-                );
-                row.refuse(Field::Blocked, problem);
-                continue;
-            }
+impl Reader {
+    pub(super) fn new(rows: &[Row<'_>]) -> Self {
+        let cells = || rows.iter().flat_map(|row| row.all(Field::Blocked));
+        let with = |answer| -> BTreeSet<_> {
+            let found = cells().filter(|(_, text)| text.and_then(yes_or_no) == Some(answer));
+            found.map(|(heading, _)| heading).collect()
         };
-        match &*letters(heading) {
-            "disputed" => is_disputed = is_yes,
-            "disputewon" => is_won = is_yes,
-            "enabled" | "licensekeyenabled" | "active" | "isactive" => is_blocked |= !is_yes,
-            _ => is_blocked |= is_yes,
+        let only_yes = &with(true) - &with(false);
+        let marked = only_yes
+            .into_iter()
+            .filter(|heading| ALLOWING.contains(&&*letters(heading)));
+        Self {
+            marked: marked.map(str::to_owned).collect(),
         }
     }
-    is_blocked || (is_disputed && !is_won)
+
+    /// `None` if the row does not say.
+    pub(super) fn read(&self, row: Row<'_>) -> Option<Status> {
+        let status = row.read(Field::Status, |text| {
+            let word = letters(text);
+            let found = WORDS
+                .iter()
+                .find(|(_, words)| words.split(' ').any(|known| known == word));
+            found.map(|(status, _)| *status).ok_or_else(|| {
+                let problem = format!(
+                    "{} is unknown; write active, expired, suspended or revoked",
+                    pasted::excerpt(text)
+                );
+                let cell = (row.sheet.heading(Field::Status).unwrap_or_default(), Some(text));
+                row.refuse_cell(Field::Status, cell, &problem, Some(ImportOption::Values));
+                problem
+            })
+        });
+        if self.is_blocked(row) {
+            return Some(Status::Blocked);
+        }
+        status.or_else(|| {
+            row.all(Field::Blocked)
+                .find_map(|(_, text)| text.map(|_| Status::Active))
+        })
+    }
+
+    /// Whether a column of yes and no blocks the license.
+    fn is_blocked(&self, row: Row<'_>) -> bool {
+        let (mut is_blocked, mut is_disputed, mut is_won) = (false, false, false);
+        for (heading, text) in row.all(Field::Blocked) {
+            let (name, text) = (letters(heading), text.unwrap_or_default());
+            let is_yes = match yes_or_no(text) {
+                Some(is_yes) => is_yes,
+                None if !["", "null"].contains(&&*letters(text)) => {
+                    let problem = match text {
+                        NOT_CALCULATED => {
+                            "the workbook has no result for its formula; calculate it and save it".to_owned()
+                        }
+                        _ => format!("{} is neither yes nor no; write one of them", pasted::excerpt(text)),
+                    };
+                    row.refuse_cell(
+                        Field::Blocked,
+                        (heading, Some(text)),
+                        problem,
+                        Some(ImportOption::Values),
+                    );
+                    continue;
+                }
+                // A further row of a license only names a person.
+                None if !ALLOWING.contains(&&*name) || row.get(Field::User).is_some() => continue,
+                None if self.marked.contains(heading) => false,
+                None => {
+                    row.note(&format!("An empty cell in {heading} is read as yes"));
+                    continue;
+                }
+            };
+            match &*name {
+                "disputed" => is_disputed = is_yes,
+                "disputewon" => is_won = is_yes,
+                name if ALLOWING.contains(&name) => is_blocked |= !is_yes,
+                _ => is_blocked |= is_yes,
+            }
+        }
+        is_blocked || (is_disputed && !is_won)
+    }
+}
+
+fn yes_or_no(text: &str) -> Option<bool> {
+    match &*letters(text) {
+        "" if text.contains(['✓', '✔', '☑', '✅']) => Some(true),
+        "" if text.contains(['✗', '✘', '☐', '❌']) => Some(false),
+        "1" | "true" | "t" | "yes" | "y" | "x" | "ja" | "wahr" => Some(true),
+        "0" | "false" | "f" | "no" | "n" | "nein" | "falsch" => Some(false),
+        _ => None,
+    }
+}
+
+/// The heading of the first column in which two rows give another status.
+pub(super) fn differing<'a>(one: Row<'a>, other: Row<'a>) -> Option<&'a str> {
+    let cells = |row: Row<'a>| row.all(Field::Status).chain(row.all(Field::Blocked));
+    let mut pairs = cells(one).zip(cells(other));
+    pairs.find(|(one, other)| one != other).map(|((heading, _), _)| heading)
 }

@@ -4,6 +4,7 @@ use licensing::catalogue::Entitlements;
 use licensing::time::{At, Span};
 use pasted::{LicenseKey, excerpt};
 use spreadsheet::{Numbers, letters};
+use usher_api::counting::{LicenseKind, UNLIMITED};
 use usher_api::http::resource::Edit;
 
 use super::calendar::{Calendar, When, is_blank, is_never};
@@ -14,15 +15,13 @@ use super::sheet::Row;
 use super::status::{self, Status};
 use crate::catalogue::entitlements::{EntitlementsBody, check_reserved};
 
-/// The highest number of seats that the API accepts. It stands for "unlimited".
-pub(super) const SEATS_MAX: u32 = 10_000_000;
-
 pub(super) const DAY: Span = Span::from_secs(86_400);
 
 /// The fields of [`Terms`], except the status.
-pub(super) const TERMS: [Field; 10] = [
+pub(super) const TERMS: [Field; 11] = [
     Field::Key,
     Field::Seats,
+    Field::Quantity,
     Field::OwnSeats,
     Field::Entitlements,
     Field::Starts,
@@ -38,6 +37,8 @@ pub(super) struct Terms {
     /// The key that the customer has from another system.
     pub(super) key: Option<LicenseKey>,
     pub(super) seats: Edit<u32>,
+    /// What was bought, in a row without seats. [`Terms::fit`] makes seats of it.
+    quantity: Option<u32>,
     pub(super) entitlements: Option<EntitlementsBody>,
     pub(super) starts: Option<At>,
     /// Whether the start is only the day of the purchase, which is not compared with a stored start.
@@ -56,21 +57,32 @@ pub(super) struct Terms {
 pub(super) struct Reader<'a> {
     calendar: &'a Calendar,
     numbers: Numbers,
+    status: status::Reader,
 }
 
 impl<'a> Reader<'a> {
     pub(super) fn new(rows: &[Row<'_>], calendar: &'a Calendar) -> Self {
         let numbers = Numbers::of(rows.iter().filter_map(|row| row.get(seats_field(*row))));
-        Self { calendar, numbers }
+        let status = status::Reader::new(rows);
+        Self {
+            calendar,
+            numbers,
+            status,
+        }
     }
 
     /// Cells with a problem count as empty.
     pub(super) fn read(&self, row: Row<'_>) -> Terms {
         let start = self.calendar.read(row, Field::Starts);
         let rank = row.sheet.heading(Field::Starts).and_then(meaning);
+        let seats = self.seats(row);
         let mut terms = Terms {
             key: key::read(row),
-            seats: self.seats(row),
+            quantity: match seats {
+                Edit::Set(quantity) if seats_field(row) == Field::Quantity => Some(quantity),
+                _ => None,
+            },
+            seats,
             entitlements: row.read(Field::Entitlements, entitlements),
             starts: start.and_then(When::at),
             is_start_assumed: rank.is_some_and(|(_, rank)| rank > 0) || matches!(start, Some(When::FromNow(_))),
@@ -79,7 +91,7 @@ impl<'a> Reader<'a> {
             first_use_term: row.read(Field::FirstUseTerm, |text| duration(text, 36_600)),
             late: row.read(Field::Late, |text| duration(text, 366)),
             updates_until: self.calendar.read(row, Field::UpdatesUntil),
-            status: status::read(row),
+            status: self.status.read(row),
         };
         terms.first_use_term.take_if(|length| length.ms() == 0);
         self.add_term(row, &mut terms);
@@ -92,7 +104,7 @@ impl<'a> Reader<'a> {
     fn seats(&self, row: Row<'_>) -> Edit<u32> {
         let field = seats_field(row);
         let heading = row.sheet.heading(field).map(letters).unwrap_or_default();
-        let is_limit = heading.contains("limit") || heading.contains("max");
+        let is_limit = ["limit", "max", "quota"].iter().any(|word| heading.contains(word));
         if is_limit && row.get(field).is_none() {
             row.note("Without a limit, a new license has the seats of its plan. For no limit, write unlimited");
         }
@@ -101,18 +113,18 @@ impl<'a> Reader<'a> {
                 ["unlimited", "nolimit", "infinite", "uncounted", "unbegrenzt"].contains(&&*letters(text));
             match self.numbers.whole(text).map(u32::try_from) {
                 _ if text.eq_ignore_ascii_case("plan") => Ok(Edit::Clear),
-                _ if is_unlimited || ["-1", "∞"].contains(&text) => Ok(Edit::Set(SEATS_MAX)),
+                _ if is_unlimited || ["-1", "∞"].contains(&text) => Ok(Edit::Set(UNLIMITED)),
                 Some(Ok(0)) if is_limit => {
                     row.note("A limit of 0 is read as unlimited seats");
-                    Ok(Edit::Set(SEATS_MAX))
+                    Ok(Edit::Set(UNLIMITED))
                 }
                 Some(Ok(0)) => {
                     row.note("A license with 0 seats refuses everybody. For no limit, write unlimited");
                     Ok(Edit::Set(0))
                 }
-                Some(Ok(seats @ ..=SEATS_MAX)) => Ok(Edit::Set(seats)),
+                Some(Ok(seats @ ..=UNLIMITED)) => Ok(Edit::Set(seats)),
                 _ => Err(format!(
-                    "{} is not a number from 0 to {SEATS_MAX}; write only digits, or unlimited",
+                    "{} is not a number from 0 to {UNLIMITED}; write only digits, or unlimited",
                     excerpt(text)
                 )),
             }
@@ -186,8 +198,27 @@ impl Terms {
         matches!(self.status, Some(Status::Blocked | Status::Cancelled))
     }
 
-    /// Checks the values that depend on the plan.
-    pub(super) fn check_plan(&self, row: Row<'_>, plan: &Plan) {
+    /// Decides and checks the values that depend on the plan.
+    pub(super) fn fit(&mut self, row: Row<'_>, plan: &Plan) {
+        let counts_packs = row.sheet.columns.counts_packs || !plan.kind.has_sessions();
+        match self.quantity {
+            Some(2..) if plan.kind == LicenseKind::Units && counts_packs => {
+                row.refuse(
+                    Field::Quantity,
+                    "it cannot multiply the plan's units; import one, and add units to the license",
+                );
+            }
+            Some(quantity) if plan.seats != 1 && counts_packs => {
+                row.note(
+                    "A quantity is read as that many times the plan's seats. If it is the seats, call the column Seats",
+                );
+                self.seats = Edit::Set(quantity.saturating_mul(plan.seats).min(UNLIMITED));
+            }
+            Some(_) if plan.seats != 1 => {
+                row.note("A quantity is read as the number of seats, not as packs of the plan's seats")
+            }
+            _ => {}
+        }
         let own = self.entitlements.as_ref().filter(|own| !own.0.is_empty());
         let room = plan.entitlement_bytes_max;
         if let Some(bytes) = own.map(json_bytes).filter(|bytes| *bytes > room) {
@@ -196,7 +227,7 @@ impl Terms {
             row.refuse(Field::Entitlements, problem);
         }
         for (field, length) in [(Field::FirstUseTerm, self.first_use_term), (Field::Late, self.late)] {
-            if plan.is_trial && length.is_some() {
+            if plan.kind == LicenseKind::Trial && length.is_some() {
                 row.refuse(field, "each computer's trial ends as its plan says; leave this out");
             }
         }
@@ -205,7 +236,8 @@ impl Terms {
 
 /// In the console's lists, `Seats` includes overage and extra seats.
 fn seats_field(row: Row<'_>) -> Field {
-    row.get(Field::OwnSeats).map_or(Field::Seats, |_| Field::OwnSeats)
+    let mut fields = [Field::OwnSeats, Field::Seats, Field::Quantity].into_iter();
+    fields.find(|field| row.get(*field).is_some()).unwrap_or(Field::Seats)
 }
 
 /// `None` for a term without an end.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use licensing::catalogue::LicenseStatus;
 use licensing::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use licensing::ledger::Ledger;
+use licensing::time::At;
 use usher_api::Api;
 use usher_api::http::text::Reference;
 
@@ -14,6 +15,7 @@ use super::headings::Field;
 use super::plans::{Plan, Plans};
 use super::report::ImportOption;
 use super::sheet::Row;
+use super::status;
 use super::terms::{Reader, TERMS, Terms};
 
 /// What distinguishes the licenses of one customer and plan.
@@ -36,6 +38,8 @@ pub(super) struct License<'a> {
     /// The stored license with the row's id or key, and the column that found it.
     pub(super) found: Option<(LicenseId, Field)>,
     pub(super) terms: Terms,
+    /// The day of its latest purchase, in a table with a row for each payment.
+    bought_at: Option<At>,
     /// The addresses of the people who get a seat, with their rows.
     pub(super) users: BTreeMap<String, Row<'a>>,
 }
@@ -89,7 +93,7 @@ impl<'a> Wanted<'a> {
         plans: &mut PlanCache<'a>,
         row: Row<'a>,
         said: Said,
-        terms: Terms,
+        mut terms: Terms,
     ) -> Option<License<'a>> {
         let api = context.api;
         // Ids of other systems mean nothing here.
@@ -111,7 +115,7 @@ impl<'a> Wanted<'a> {
                 .filter(|_| context.default_plan.is_none())
         });
         let plan = plan(context, plans, row, implied.and_then(|id| context.plans.get(id)))?;
-        terms.check_plan(row, plan);
+        terms.fit(row, plan);
         let own = own.or_else(|| id.map(|id| id.to_string())).map(LicenseName::Own);
         Some(License {
             row,
@@ -119,6 +123,7 @@ impl<'a> Wanted<'a> {
             plan,
             name: own.or(key.map(LicenseName::Key)).unwrap_or(LicenseName::None),
             found: stored.map(|(found, ..)| found),
+            bought_at: terms.starts.filter(|_| terms.is_start_assumed),
             terms,
             users: user.map(|user| (user, row)).into_iter().collect(),
         })
@@ -185,8 +190,9 @@ fn plan<'a>(
         _ => {}
     }
     let field = name.map_or(Field::Product, |_| Field::Plan);
-    row.refuse_with(
+    row.refuse_cell(
         field,
+        (row.sheet.heading(field).unwrap_or_default(), name.or(product)),
         &*problem,
         context.default_plan.is_none().then_some(ImportOption::Plan),
     );
@@ -210,7 +216,9 @@ fn named_plan<'a>(context: &Context<'a>, product: Option<&str>, name: Option<&st
         .default_plan
         .filter(|_| sold.is_empty())
         .map(|plan| plan.product.to_string());
-    let found = context.plans.find(product, name);
+    let found = context
+        .plans
+        .find(product.filter(|_| !sold.is_empty() || !name.contains(':')), name);
     found.or_else(|problem| {
         default
             .and_then(|product| context.plans.find(Some(&product), name).ok())
@@ -260,13 +268,30 @@ fn add_row<'a>(license: &mut License<'a>, next: License<'a>) {
     let is_compared = |field: &Field| *field != Field::Starts || !next.terms.is_start_assumed;
     let mut fields = TERMS.into_iter().filter(is_compared);
     let differs = fields.find(|field| row.get(*field).is_some_and(|value| first.get(*field) != Some(value)));
-    let other_status = next.terms.status.is_some() && next.terms.status != license.terms.status;
+    let mut other_status = next.terms.status.is_some() && next.terms.status != license.terms.status;
+    let days = license
+        .bought_at
+        .zip(next.bought_at)
+        .filter(|_| next.name != LicenseName::None);
+    if let Some((before, now)) = days.filter(|(before, now)| other_status && before != now) {
+        row.note("Rows of one license differ in their status, and the latest purchase decides");
+        other_status = false;
+        if now > before {
+            license.terms.status = next.terms.status;
+        }
+    }
+    license.bought_at = license.bought_at.max(next.bought_at);
+    let column = status::differing(first, row).unwrap_or_default();
     let (differs, first) = (differs.or(other_status.then_some(Field::Status)), first.number());
     match (differs, &next.name) {
         (None, _) if !next.users.is_empty() => license.users.extend(next.users),
         (None, LicenseName::Key(_) | LicenseName::Own(_)) => row.note("Rows that repeat a license are left out"),
         (Some(field), LicenseName::Key(_) | LicenseName::Own(_)) => {
-            row.refuse(field, format!("differs from row {first}, which is the same license; write the same, or remove one"));
+            let problem = format!("differs from row {first}, which is the same license; write the same, or remove one");
+            match field {
+                Field::Status => row.refuse_cell(field, (column, None), problem, None),
+                _ => row.refuse(field, problem),
+            }
         }
         (_, LicenseName::None) => row.refuse(
             Field::Plan,

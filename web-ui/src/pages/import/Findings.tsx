@@ -14,6 +14,7 @@ type Problem = Schemas['ImportProblem'];
 const REMEDIES: Record<Schemas['ImportOption'], string> = {
   columns: 'You can match the columns above.',
   ignore_unknown_columns: 'Match or ignore them above.',
+  values: 'You can say above what it means.',
   plan: 'You can choose a plan above.',
   dates: 'You can choose the order above.',
 };

@@ -14,6 +14,7 @@ import { Result } from './Result';
 import { Rows } from './Rows';
 import { summary } from './summary';
 import { faultOf, useImport } from './useImport';
+import { Values } from './Values';
 import './import.css';
 
 export function Page() {
@@ -41,6 +42,7 @@ export function Page() {
         {preview && !run.data && (
           <>
             <Columns preview={preview} choices={choices} onChoose={choose} />
+            <Values preview={preview} choices={choices} onChoose={choose} />
             <Problems preview={preview} />
             <Notes notes={preview.report.notes} />
             <Differences report={preview.report} choices={choices} onChoose={choose} />

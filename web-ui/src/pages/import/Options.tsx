@@ -27,7 +27,7 @@ const DATE_ORDERS = [
 ];
 
 /** Another sheet or encoding has other headings. */
-const NO_COLUMNS: Choices = { columns: [], ignore_unknown_columns: false };
+const NO_COLUMNS: Choices = { columns: [], values: [], ignore_unknown_columns: false };
 
 type Option = 'sheet' | 'encoding' | 'plan' | 'dates';
 

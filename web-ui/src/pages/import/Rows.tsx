@@ -5,7 +5,7 @@ import { firstUseTerm } from '../../format/license';
 import { quantity } from '../../format/refusal';
 import { seatNumber } from '../../format/seats';
 import { dateText } from '../../format/time';
-import { vendorZone } from '../../format/timeZone';
+import { UTC, vendorZone } from '../../format/timeZone';
 import type { Tone } from '../../format/tone';
 import { Panel } from '../../ui/PageLayout';
 import { Status } from '../../ui/Status';
@@ -34,6 +34,11 @@ const customer = ({ customer, reference }: License) => (
 const end = ({ expires_at, first_use_term_seconds: term }: License) =>
   term && !expires_at ? firstUseTerm(term) : <EndDate time={expires_at} />;
 
+const UPDATES: Column<License> = {
+  label: 'Updates until',
+  cell: ({ updates_until }) => (updates_until ? dateText(updates_until, UTC) : 'forever'),
+};
+
 function useLicenseColumns(licenses: License[]): Column<License>[] {
   const plans = new Map(usePlans().map((plan) => [plan.handle, plan]));
   const seats = (license: License) => {
@@ -49,6 +54,7 @@ function useLicenseColumns(licenses: License[]): Column<License>[] {
     ...(hasUsers ? [{ label: 'Named seats', cell: ({ users }: License) => users.length }] : []),
     { label: 'Starts', cell: ({ starts_at }) => (starts_at ? dateText(starts_at) : 'now') },
     { label: 'Ends', cell: end },
+    ...(licenses.some(({ updates_until }) => updates_until) ? [UPDATES] : []),
     { label: 'Key', cell: ({ key_hint }) => <span className="mono">…{key_hint}</span> },
     { label: 'Result', cell: ({ state }) => <Status tone={TONES[state]}>{state}</Status> },
   ];

@@ -10,6 +10,7 @@ const CUSTOMER = {
   first_name: ['First name', 'Part of the name'],
   last_name: ['Last name', 'Part of the name'],
   email: ['E-mail', "The customer's address"],
+  recipient: ['Recipient', 'The address of who gets a gift'],
   reference: ['Reference', 'Your number for the customer'],
   order: ['Order', 'Identifies a customer without an address'],
 } as const;
@@ -18,6 +19,7 @@ const LICENSE = {
   product: ['Product', 'Its name or code'],
   plan: ['Plan', 'Its name or code'],
   seats: ['Seats', 'A number, or unlimited'],
+  quantity: ['Quantity', 'How many were bought'],
   key: ['Key', 'Customers keep this key'],
   status: ['Status', 'Such as active or expired'],
   blocked: ['Blocked', 'Yes or no'],

@@ -40,7 +40,11 @@ export function useImport() {
       onError: (error) => {
         // A corrected file may have lost a column or a sheet that was chosen before.
         const field = faultOf(error)?.field;
-        if (isFirst && (field === 'columns' || field === 'sheet' || field === 'plan') && next.choices[field]) {
+        if (
+          isFirst &&
+          (field === 'columns' || field === 'values' || field === 'sheet' || field === 'plan') &&
+          next.choices[field]
+        ) {
           read({ ...next, choices: { ...next.choices, [field]: undefined } }, true);
         }
       },
@@ -56,9 +60,9 @@ export function useImport() {
     run,
     open(file: File) {
       const isCorrection = file.name === source?.file.name && !run.isSuccess;
-      const { sheet, columns, plan, dates }: Choices = isCorrection ? source.choices : {};
+      const { sheet, columns, values, plan, dates }: Choices = isCorrection ? source.choices : {};
       setPreview(undefined);
-      read({ file, bytes: readFile(file), choices: { sheet, columns, plan, dates } }, true);
+      read({ file, bytes: readFile(file), choices: { sheet, columns, values, plan, dates } }, true);
     },
     choose: (changed: Choices) => source && read({ ...source, choices: { ...source.choices, ...changed } }, !preview),
     start: () => source && run.mutate(source),

@@ -1,0 +1,87 @@
+//! What the owner of a sheet sees beside its stored values.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use crate::fault::Fault;
+use crate::numbers::NOT_CALCULATED;
+use crate::row::{COLUMNS_MAX, Row, collect};
+
+/// The maximum number of merged cells, of hidden rows, and of formulas without a result.
+const MARKS_MAX: usize = 1 << 20;
+
+#[derive(Default)]
+pub(crate) struct Layout {
+    /// The first row, the column and the last row of each cell that is merged over several rows.
+    merged: Vec<(u64, usize, u64)>,
+    /// The row and the column of each formula without a result.
+    formulas: Vec<(u64, usize)>,
+    hidden_rows: Vec<u64>,
+    pub(crate) hidden_columns: BTreeSet<usize>,
+}
+
+fn mark<T>(marks: &mut Vec<T>, new: T) -> Result<(), Fault> {
+    marks.push(new);
+    (marks.len() <= MARKS_MAX).then_some(()).ok_or(Fault::UnpacksTooLarge)
+}
+
+impl Layout {
+    pub(super) fn merge(&mut self, first: u64, column: usize, last: u64) -> Result<(), Fault> {
+        if last > first {
+            mark(&mut self.merged, (first, column, last))?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn lack_result(&mut self, row: u64, column: usize) -> Result<(), Fault> {
+        mark(&mut self.formulas, (row, column))
+    }
+
+    pub(super) fn hide_row(&mut self, row: u64) -> Result<(), Fault> {
+        mark(&mut self.hidden_rows, row)
+    }
+
+    /// Ranges are ascending, so each column is added once, however often a file repeats it.
+    pub(super) fn hide_columns(&mut self, columns: Range<usize>) {
+        let next = self.hidden_columns.last().map_or(0, |last| last + 1);
+        self.hidden_columns
+            .extend(columns.start.max(next)..columns.end.min(COLUMNS_MAX));
+    }
+
+    /// The rows below the row `headings`, as they are shown. A merged heading fills no row.
+    pub(crate) fn apply(mut self, headings: u64, mut rows: Vec<Row>) -> Result<Vec<Row>, Fault> {
+        self.formulas.retain(|(row, _)| *row > headings);
+        self.formulas.sort_unstable();
+        self.merged.sort_unstable();
+        self.hidden_rows.sort_unstable();
+        if !self.formulas.is_empty() {
+            let mut missing: BTreeSet<u64> = self.formulas.iter().map(|(row, _)| *row).collect();
+            for row in &rows {
+                missing.remove(&row.number);
+            }
+            rows = collect(rows.into_iter().chain(missing.into_iter().map(Row::new)).map(Ok))?;
+            rows.sort_by_key(|row| row.number);
+        }
+        // The last row and the value of the merged cell that covers each column.
+        let mut covering: BTreeMap<usize, (u64, String)> = BTreeMap::new();
+        collect(rows.into_iter().map(|mut row| {
+            let number = row.number;
+            covering.retain(|_, (last, _)| number <= *last);
+            let formulas = of_row(&self.formulas, number, |(row, _)| *row).iter();
+            let covered = covering.iter().map(|(column, (_, value))| (*column, &**value));
+            row.replace(formulas.map(|(_, column)| (*column, NOT_CALCULATED)).chain(covered))?;
+            for (_, column, last) in of_row(&self.merged, number, |(first, ..)| *first) {
+                if let Some(value) = row.get(*column) {
+                    covering.entry(*column).or_insert_with(|| (*last, value.to_owned()));
+                }
+            }
+            row.is_hidden |= self.hidden_rows.binary_search(&number).is_ok();
+            Ok(row)
+        }))
+    }
+}
+
+fn of_row<T>(sorted: &[T], number: u64, row: impl Fn(&T) -> u64) -> &[T] {
+    let rest = &sorted[sorted.partition_point(|mark| row(mark) < number)..];
+    &rest[..rest.partition_point(|mark| row(mark) == number)]
+}
