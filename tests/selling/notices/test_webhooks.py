@@ -252,3 +252,16 @@ def test_the_units_of_a_license_and_their_limit_are_events(node: OneNode, receiv
     assert sorted(reached) == ["cores", "gpus"]
     node.must("PATCH", "/plans/coditect:hpc", {"units": {"cores": {"amount": 16}}})
     assert receiver.wait("license.updated").verified(secret)["data"]["units"] == {"cores": 16}
+
+
+def test_named_seats_have_events(node: OneNode, receiver: Receiver) -> None:
+    _, secret = create(node, receiver.url, "seat.assigned", "seat.unassigned")
+    path = f"/licenses/{new_license(node)['id']}"
+    for action in ("assign", "unassign"):
+        node.must("POST", f"{path}/{action}", {"email": "Ann@example.com"})
+    until(lambda: len(receiver.requests) == 2, "both events")
+    events = [request.verified(secret) for request in receiver.requests]
+    assert {(event["type"], event["data"]["email"]) for event in events} == {
+        ("seat.assigned", "ann@example.com"),
+        ("seat.unassigned", "ann@example.com"),
+    }

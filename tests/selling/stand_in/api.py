@@ -23,6 +23,7 @@ class Route(NamedTuple):
             "list": ("GET", ""),
             "create": ("POST", ""),
             "create_preview": ("POST", "/create_preview"),
+            "search": ("GET", "/search"),
             "retrieve": ("GET", r"/(\w+)"),
             "modify": ("POST", r"/(\w+)"),
             "cancel": ("DELETE", r"/(\w+)"),
@@ -70,6 +71,14 @@ def _list(kind: str, store: Store, form: Form) -> Json:
     return _page(store.all(kind), form, path_of(kind), lambda each: _matches(each, form))
 
 
+def _search_invoices(store: Store, form: Form) -> Json:
+    """Of Stripe's query language, only the exact match of a number, which ignores case."""
+    if not (number := re.fullmatch(r'number:"([^"\\]+)"', form["query"])):
+        raise Refused("We were unable to parse your search query.", param="query")
+    found = [each for each in store.all("invoice") if (each["number"] or "").lower() == number[1].lower()]
+    return _page(found, form, "/v1/invoices/search") | {"object": "search_result", "next_page": None}
+
+
 def _list_lines(_: Store, invoice: Json, form: Form) -> Json:
     return _page(invoice["lines"]["_all"], form, f"/v1/invoices/{invoice['id']}/lines")
 
@@ -97,6 +106,7 @@ FILTERS = {
 }
 CHANGE = "items.0.id items.0.price items.0.quantity proration_behavior proration_date"
 ROUTES = [
+    Route("invoice", "search", _search_invoices, "query limit"),
     *(Route(kind, "list", partial(_list, kind), f"limit starting_after {by}") for kind, by in FILTERS.items()),
     *(Route(kind, "retrieve", lambda _store, found, _form: found) for kind in FILTERS),
     Route("billing_portal.session", "create", sessions.create_portal, "customer return_url"),

@@ -9,6 +9,7 @@ import { api } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useAccount } from '../auth/login';
+import { useHoldings } from '../shell/usePages';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { QueryResult } from '../ui/QueryResult';
 import { TeamAdmins } from './TeamAdmins';
@@ -24,6 +25,7 @@ interface Props {
 export function GetStarted({ license, known, isOpen = false }: Props) {
   const [isAsked, setAsked] = useState(isOpen);
   const isAdmin = useAccount()?.role === 'member-admin';
+  const { isKnown, isPrivate } = useHoldings();
   const query = useQuery(activationOf(license.id));
   const canShow = query.data?.can_show_key === true;
   const shown = useQuery({ ...billing.key(license.id), enabled: isAsked && canShow && !known });
@@ -52,7 +54,9 @@ export function GetStarted({ license, known, isOpen = false }: Props) {
         {(activation) => (
           <>
             <FirstSteps product={license.product.name} activation={activation} value={key} />
-            {isAdmin && canShow && <Sharing id={license.id} isShared={activation.key_shared} />}
+            {isAdmin && canShow && isKnown && !isPrivate && (
+              <Sharing license={license} isShared={activation.key_shared} />
+            )}
           </>
         )}
       </QueryResult>
@@ -116,7 +120,7 @@ export function FirstSteps(props: { product: string; activation: Activation; val
   );
 }
 
-function Sharing({ id, isShared }: { id: string; isShared: boolean }) {
+function Sharing({ license: { id, plan }, isShared }: { license: License; isShared: boolean }) {
   const save = useSave({
     send: (shared: boolean, header) =>
       api.POST('/api/v1/licenses/{id}/share-key', { params: { path: { id }, header }, body: { shared } }),
@@ -128,7 +132,11 @@ function Sharing({ id, isShared }: { id: string; isShared: boolean }) {
       <Switch
         mt="xs"
         label="Everyone in my team can see this key"
-        description="Anyone who has the key can use your seats, also after leaving the team."
+        description={
+          plan.holder === 'named_user'
+            ? 'The key works only for people who have a seat.'
+            : 'Anyone who has the key can use your license, also after leaving the team.'
+        }
         checked={save.isPending ? save.variables : isShared}
         onChange={(event) => save.mutate(event.currentTarget.checked)}
       />

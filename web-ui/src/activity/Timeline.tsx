@@ -2,8 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { queries } from '../api/queries';
 import { tokenName } from '../format/apiToken';
-import { recordReason, recordText, recordTone } from '../format/audit';
-import { quantity, reasonText } from '../format/refusal';
+import { inUseText, recordCause, recordReason, recordText, recordTone } from '../format/audit';
 import { Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
 import { RelativeTime } from '../ui/Time';
@@ -34,14 +33,14 @@ export function Timeline({ about, title = 'Timeline' }: { about: string; title?:
                 <li key={record.index} data-tone={recordTone(record)}>
                   {recordText(record)}
                   {(record.reason ?? record.code) && (
-                    <span className="dim">: {recordReason(record) ?? reasonText(record.code ?? '')}</span>
+                    <span className="dim">: {record.title ?? recordReason(record) ?? recordCause(record)}</span>
                   )}
                   <RecordChanges record={record} />
                   <div className="dim">
                     {record.actor_name && `${tokenName(record.actor_name)}, `}
                     {record.host && `${record.host}, `}
                     <RelativeTime time={record.at} />
-                    {record.in_use != null && `, ${quantity(record.in_use, 'seat')} in use`}
+                    {record.in_use != null && `, ${inUseText(record)}`}
                   </div>
                 </li>
               ))}

@@ -36,9 +36,10 @@ export const billing = {
   subscriptions: (state?: SubscriptionState) =>
     pages(['subscriptions', { state }], (cursor) => readSubscriptions(cursor, state)),
   allSubscriptions: queryOptions({ queryKey: ['subscriptions', 'all'], queryFn: () => readAll(readSubscriptions) }),
-  payments: pages<Payment>(['payments'], (cursor) =>
-    body(api.GET('/api/v1/billing/payments', { params: { query: { limit: PAGE_SIZE, cursor } } })),
-  ),
+  payments: (customer?: string) =>
+    pages<Payment>(['payments', { customer }], (cursor) =>
+      body(api.GET('/api/v1/billing/payments', { params: { query: { limit: PAGE_SIZE, cursor, customer } } })),
+    ),
   ofLicense: (id: string) =>
     queryOptions({
       queryKey: ['billing', id],

@@ -1,25 +1,36 @@
-// Finds everything that a pasted text may mean: keys, ids, refusal links, names, addresses and computers.
-import { keyCandidates, keyHint, pastedId, refusalLink, searchTerm } from '../format/pasted';
+// Finds everything that a pasted text may mean: keys, ids, refusal links, names, addresses, computers, invoices and payments.
+import { keyCandidates, keyHint, pastedId, refusalLink, requestId, saleName, searchTerm } from '../format/pasted';
 import { api, body, Problem, type Schemas } from './client';
 import type { Customer, License, Person, Product } from './queries';
 import type { Refusal } from './refusals';
 
 const FEW = 5;
-/** How many pages of refusals are searched. For each one, the server reads at most 10,000 attempts. */
-const REFUSAL_PAGES = 5;
+/** How many pages of refusals and of computers are searched. For each one, the server reads at most 10,000 rows. */
+const PAGES = 5;
 /** A text of this length may be most of a license key, which must not appear in an address. */
 const SECRET_LENGTH = 18;
 
 export interface Found {
-  refusals: Pick<Refusal, 'id' | 'reason' | 'code' | 'customer_name' | 'at'>[];
+  refusals: Pick<Refusal, 'id' | 'reason' | 'title' | 'customer_name' | 'at'>[];
   customers: Customer[];
   licenses: License[];
   persons: Person[];
   sessions: Schemas['Session'][];
+  computers: Schemas['FoundMachine'][];
+  sales: Schemas['FoundSale'][];
   products: Product[];
 }
 
-const NOTHING: Found = { refusals: [], customers: [], licenses: [], persons: [], sessions: [], products: [] };
+const NOTHING: Found = {
+  refusals: [],
+  customers: [],
+  licenses: [],
+  persons: [],
+  sessions: [],
+  computers: [],
+  sales: [],
+  products: [],
+};
 
 /** The result, or nothing if there is no such object or the reader may not see it. */
 const orNone = <T>(answer: Promise<T>): Promise<T[]> =>
@@ -52,6 +63,8 @@ async function byId(id: string): Promise<Found> {
     }
     case 'per':
       return { ...NOTHING, persons: await orNone(body(api.GET('/api/v1/people/{id}', { params }))) };
+    case 'act':
+      return { ...NOTHING, computers: await computers(id) };
     default:
       return { ...NOTHING, sessions: await liveSessions(id) };
   }
@@ -62,10 +75,25 @@ async function liveSessions(search: string) {
   return data?.items ?? [];
 }
 
+async function computers(search: string) {
+  let cursor: string | undefined;
+  for (let count = 0; count < PAGES; count++) {
+    const { data } = await api.GET('/api/v1/activations', { params: { query: { search, limit: FEW, cursor } } });
+    if (!data?.next_cursor || data.items.length > 0) return data?.items ?? [];
+    cursor = data.next_cursor;
+  }
+  return [];
+}
+
+async function sales(text: string | null) {
+  const [page] = text ? await orNone(body(api.GET('/api/v1/billing/search', { params: { query: { text } } }))) : [];
+  return page?.items ?? [];
+}
+
 /** The latest refusals of computers with this in their name. Such a computer may never have had a session. */
 async function refusedComputers(host: string) {
   let cursor: string | undefined;
-  for (let count = 0; count < REFUSAL_PAGES; count++) {
+  for (let count = 0; count < PAGES; count++) {
     const [page] = await orNone(body(api.GET('/api/v1/refusals', { params: { query: { host, limit: FEW, cursor } } })));
     if (!page?.next_cursor || page.items.length > 0) return page?.items ?? [];
     cursor = page.next_cursor;
@@ -105,6 +133,10 @@ export async function find(text: string): Promise<Found> {
     const [explained] = await orNone(body(api.POST('/api/v1/refusals/explain', { body: { link } })));
     return { ...NOTHING, refusals: explained?.refusal ? await refusal(explained.refusal) : [] };
   }
+  const [request, sale] = [requestId(text), saleName(text)];
+  const refusals = request ? await refusal(request) : [];
+  if (refusals.length > 0) return { ...NOTHING, refusals };
+  if (sale?.includes('_')) return { ...NOTHING, sales: await sales(sale) };
   const id = pastedId(text);
   if (id) return byId(id);
   const ofKey = await licensesOfKeyIn(text);
@@ -126,11 +158,12 @@ async function licensesWith(search: string) {
 
 async function byName(search: string): Promise<Found> {
   const params = { params: { query: { search, limit: FEW } } };
-  const [licenses, customers, persons, sessions, products] = await Promise.all([
+  const [licenses, customers, persons, sessions, activated, products] = await Promise.all([
     licensesWith(search),
     api.GET('/api/v1/customers', params),
     api.GET('/api/v1/people', params),
     liveSessions(search),
+    computers(search),
     api.GET('/api/v1/products', params),
   ]);
   const found = {
@@ -140,8 +173,11 @@ async function byName(search: string): Promise<Found> {
     persons: persons.data?.items ?? [],
     // Sessions are found by their customer too, which is in the list already.
     sessions: sessions.filter(({ client }) => client?.hostname?.toLowerCase().includes(search.toLowerCase())),
+    computers: activated,
+    sales: [],
     products: products.data?.items ?? [],
   };
   const isEmpty = Object.values(found).every((items) => items.length === 0);
-  return isEmpty ? { ...found, refusals: await refusedComputers(search) } : found;
+  // Stripe limits searches, so an invoice's number is tried last.
+  return isEmpty ? { ...found, refusals: await refusedComputers(search), sales: await sales(saleName(search)) } : found;
 }

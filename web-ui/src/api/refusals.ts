@@ -38,6 +38,12 @@ export const refusals = {
       queryFn: () => body(api.GET('/api/v1/refusals/{id}', { params: { path: { id } } })),
       refetchInterval: 30_000,
     }),
+  help: (kind: Schemas['LicenseKind']) =>
+    queryOptions({
+      queryKey: ['refusals', 'help', kind],
+      queryFn: () => body(api.GET('/api/v1/refusals/help', { params: { query: { kind } } })),
+      staleTime: 'static',
+    }),
   explained: (link: string) =>
     queryOptions({
       queryKey: ['explained', link],

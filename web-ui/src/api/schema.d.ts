@@ -1,6 +1,23 @@
 // Written by `npm run types` from docs/openapi.json.
 
 export interface paths {
+    "/api/v1/activations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Find activated machines and trials in all licenses. With a search, a page can be short and still have a `next_cursor`. */
+        get: operations["find_activations"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/activations/check": {
         parameters: {
             query?: never;
@@ -225,6 +242,23 @@ export interface paths {
         put?: never;
         /** Get the license of a purchase without waiting for Stripe's webhook. Repeat the call while the purchase is `pending`. */
         post: operations["complete_purchase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/search": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Find the sale to which an invoice or a payment belongs. Stripe finds a new invoice by its number after about a minute. */
+        get: operations["find_sale"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -1776,7 +1810,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Show the key of a sold license again, until it is rotated; to members only if it is shared. The audit log records it. */
+        /** Show the key of a trial, or that of a sold license until it is rotated; to members only if it is shared. The audit log records it. */
         post: operations["show_license_key"];
         delete?: never;
         options?: never;
@@ -2412,7 +2446,7 @@ export interface paths {
         /** List plans, in id order. */
         get: operations["list_plans"];
         put?: never;
-        /** Create a plan. */
+        /** Create a plan. A trial also gets its license, whose key is in the response and in the product file. */
         post: operations["create_plan"];
         delete?: never;
         options?: never;
@@ -2499,7 +2533,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Get a product's file, which every SDK takes as the option `product_file`. Add `trial_key` if the product has a trial. */
+        /** Get a product's file, which every SDK takes as the option `product_file`. */
         get: operations["get_product_file"];
         put?: never;
         post?: never;
@@ -2540,6 +2574,23 @@ export interface paths {
         put?: never;
         /** Explain a refusal to the refused user, by the link in the error. No account is needed. */
         post: operations["explain_refusal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/refusals/help": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the refusals that the users of a kind of license can get, with what to do. */
+        get: operations["list_refusal_help"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -3326,6 +3377,8 @@ export interface components {
         ActivationText: string;
         /** @description The activations of a license in a period. */
         ActivationsByDay: {
+            /** @description For a trial: the licenses that were first used in the period on a computer that had it. Missing otherwise. */
+            converted?: number | null;
             /** @description The days in UTC, in order. */
             days: components["schemas"]["ActivationDay"][];
             kept_from?: components["schemas"]["Timestamp"] | null;
@@ -3411,7 +3464,7 @@ export interface components {
              */
             sessions: number;
         };
-        /** @description The user to assign or unassign a seat. */
+        /** @description The user whose seat is unassigned. */
         AssignmentRequest: {
             /** @description The e-mail address. Case is ignored. */
             email: components["schemas"]["Email"];
@@ -3984,10 +4037,34 @@ export interface components {
         Code: "INVALID_REQUEST" | "UNAUTHENTICATED" | "SIGN_IN_REFUSED" | "TOTP_REQUIRED" | "TOKEN_INVALID" | "USER_REQUIRED" | "FORBIDDEN" | "LICENSE_NOT_FOUND" | "SESSION_NOT_FOUND" | "NOT_FOUND" | "SEAT_LIMIT_REACHED" | "GHOST_LIMIT_REACHED" | "HOLDER_LIMIT_REACHED" | "UNIT_LIMIT_REACHED" | "RULE_LIMIT_REACHED" | "QUEUE_FULL" | "DENIED_BY_RULE" | "USE_TOO_LARGE" | "USE_REQUIRED" | "SEAT_NOT_ASSIGNED" | "SEATS_ALL_ASSIGNED" | "LICENSE_EXPIRED" | "LICENSE_NOT_STARTED" | "LICENSE_SUSPENDED" | "LICENSE_REVOKED" | "UPDATES_ENDED" | "WRONG_PRODUCT" | "FINGERPRINT_NOT_ALLOWED" | "MOVES_USED_UP" | "ACTIVATION_ENDED" | "SESSION_EXPIRED" | "SESSION_REVOKED" | "SESSION_RELEASED" | "INVITATION_INVALID" | "CONFLICT" | "ALREADY_EXISTS" | "REQUEST_ID_REUSED" | "REQUEST_TOO_LATE" | "RATE_LIMITED" | "NO_LEADER" | "OVERLOADED" | "MEMORY_FULL" | "NODE_SEALED" | "PROVIDER_UNAVAILABLE" | "STRIPE_UNAVAILABLE" | "STRIPE_REFUSED" | "CERTIFICATE_EXPIRED" | "RECENTLY_RESTORED" | "NO_LICENSES_YET" | "OUTCOME_UNKNOWN" | "INTERNAL";
         /** @description A colour in hexadecimal, such as `#0b7a5e`. */
         Colour: string;
+        /** @description How often a cause occurred. */
+        CommonRefusal: {
+            /** Format: int64 */
+            attempts: number;
+            /** @description As in the list of refusals. */
+            title: string;
+        };
         /** @description The current time, from a reliable source. */
         Confirmation: {
             /** @description The current time, or today's date. It may differ from the system clocks of the nodes by up to two days. */
             time: components["schemas"]["Timestamp"];
+        };
+        /** @description How much of something a license has, and how much of it is taken. */
+        Count: {
+            /**
+             * Format: int32
+             * @description `null` means unlimited.
+             */
+            limit?: number | null;
+            /** @description All of this for people, such as `56 of 64 cores`. */
+            text: string;
+            /** @description `seats`, `named seats`, `computers`, `running trials`, or the name of a unit. */
+            unit: string;
+            /**
+             * Format: int32
+             * @description What is in use, assigned, activated or running.
+             */
+            used: number;
         };
         /** @description A counted feature: a name for so many of a unit. */
         CountedFeature: {
@@ -4111,7 +4188,7 @@ export interface components {
          * @enum {string}
          */
         EndReason: "deactivated" | "hardware_changed" | "freed" | "floating";
-        /** @description Active licenses that expire soon, except those that a subscription renews. */
+        /** @description Licenses with an end that is near. */
         Ending: {
             /**
              * Format: int64
@@ -4128,7 +4205,7 @@ export interface components {
              * @description Within 90 days.
              */
             days_90: number;
-            /** @description The licenses that expire first. */
+            /** @description Those with the first ends. */
             next: components["schemas"]["License"][];
         };
         /** @description The certificate under which permits can be endless. */
@@ -4159,12 +4236,16 @@ export interface components {
         Explanation: components["schemas"]["RefusalLack"] & {
             /** @description The time of the refusal. */
             at: components["schemas"]["Timestamp"];
+            /** @description What the license counts of its seats now. */
+            count: components["schemas"]["Count"];
             free_by?: components["schemas"]["Timestamp"] | null;
             /**
              * Format: int32
              * @description How much of it was in use. If no seat was assigned to the user: the number of assigned seats.
              */
             in_use: number;
+            /** @description The kind of its license's seats. */
+            kind: components["schemas"]["LicenseKind"];
             /** @description The license, whose page in the portal shows its team who holds the seats. */
             license: components["schemas"]["LicenseId"];
             /**
@@ -4187,6 +4268,8 @@ export interface components {
             renewal_url?: string | null;
             /** @description The cluster's clock. */
             server_time: components["schemas"]["Timestamp"];
+            /** @description What happened, in words for the kind of its license. */
+            title: string;
             /**
              * Format: int64
              * @description How many times this user or machine was refused around that time; `null` if this node does not have the records.
@@ -4220,7 +4303,7 @@ export interface components {
         Figures: {
             /**
              * Format: int64
-             * @description The number of active licenses with all seats in use.
+             * @description The number of active licenses with all floating seats, or all of a unit, in use.
              */
             full: number;
             /**
@@ -4260,11 +4343,18 @@ export interface components {
              * @description The number of live sessions.
              */
             sessions: number;
+            /** @description What the active licenses count. */
+            totals: components["schemas"]["Total"][];
             /**
              * Format: int64
              * @description The number of active licenses.
              */
             usable: number;
+            /**
+             * Format: int64
+             * @description The number of tickets in queues.
+             */
+            waiting: number;
         };
         /** @description A term from first use. */
         FirstUseTerm: {
@@ -4323,6 +4413,23 @@ export interface components {
          * @enum {string}
          */
         Format: "json" | "csv";
+        /** @description An activated machine with its license. */
+        FoundMachine: components["schemas"]["Machine"] & {
+            customer_name: string;
+            license: components["schemas"]["LicenseId"];
+            /** @description The plan's name. */
+            plan: string;
+            /** @description The product's name. */
+            product: string;
+        };
+        /** @description A subscription or a one-time payment. */
+        FoundSale: {
+            customer_id: components["schemas"]["CustomerId"];
+            customer_name?: string | null;
+            /** @description The id of the subscription or of the payment page at Stripe. */
+            id: string;
+            license_id?: components["schemas"]["LicenseId"] | null;
+        };
         /** @description How much is free. */
         Free: {
             /**
@@ -4446,6 +4553,8 @@ export interface components {
              * @description The total seat limit of the active licenses.
              */
             limit: number;
+            /** @description What its active licenses count. */
+            totals: components["schemas"]["Total"][];
         };
         /** @description An `https://` or `http://` URL. */
         HttpUrl: string;
@@ -4607,12 +4716,12 @@ export interface components {
          * @description What a column means. docs/manage/import.md describes each.
          * @enum {string}
          */
-        ImportField: "reference" | "customer" | "company" | "first_name" | "last_name" | "email" | "order" | "product" | "plan" | "license" | "id" | "key" | "status" | "blocked" | "seats" | "own_seats" | "entitlements" | "starts" | "ends" | "term" | "first_use_term" | "late" | "updates_until" | "user" | "ignore";
+        ImportField: "reference" | "customer" | "company" | "first_name" | "last_name" | "email" | "recipient" | "order" | "product" | "plan" | "license" | "id" | "key" | "status" | "blocked" | "seats" | "quantity" | "own_seats" | "entitlements" | "starts" | "ends" | "term" | "first_use_term" | "late" | "updates_until" | "user" | "ignore";
         /**
          * @description A member of an import's request.
          * @enum {string}
          */
-        ImportOption: "columns" | "plan" | "dates" | "ignore_unknown_columns";
+        ImportOption: "columns" | "values" | "plan" | "dates" | "ignore_unknown_columns";
         /** @description How usher reads a table, and what an import would do. */
         ImportPreview: {
             columns: components["schemas"]["ImportColumn"][];
@@ -4642,6 +4751,8 @@ export interface components {
              * @description The row in the spreadsheet. `null` for a problem of the whole table.
              */
             row?: number | null;
+            /** @description The unknown plan, product or status, for which `values` can give a meaning. */
+            value?: string | null;
         };
         /** @description What a table contains, and how far its import is. */
         ImportReport: {
@@ -4684,12 +4795,23 @@ export interface components {
             sheet?: components["schemas"]["Handle"] | null;
             /** @description Change existing customers and licenses whose rows differ. Otherwise the differences are only listed. */
             update?: boolean;
+            /** @description What values mean, such as another system's names of plans. */
+            values?: components["schemas"]["ImportValueChoice"][];
         };
         /**
          * @description What an import does with a license. Only with `update` is a license that differs `updated`.
          * @enum {string}
          */
         ImportState: "new" | "unchanged" | "differs" | "updated";
+        /** @description The meaning of a value in a column. */
+        ImportValueChoice: {
+            /** @description The column's heading in the file. */
+            heading: components["schemas"]["Handle"];
+            /** @description The text that is read instead. `null` leaves the rows out. */
+            means: string | null;
+            /** @description The whole text of a cell, in any case. It can be empty. */
+            value: string;
+        };
         /** @description A customer of a table. */
         ImportedCustomer: {
             email?: string | null;
@@ -4727,6 +4849,7 @@ export interface components {
             seats?: number | null;
             starts_at?: components["schemas"]["Timestamp"] | null;
             state: components["schemas"]["ImportState"];
+            updates_until?: components["schemas"]["Timestamp"] | null;
             /** @description The addresses of the named seats in the table. */
             users: string[];
         };
@@ -4868,6 +4991,8 @@ export interface components {
              * @description The longest loan in days, from the entitlement `usher.borrow_days`. Missing if seats cannot be borrowed.
              */
             borrow_days?: number | null;
+            /** @description What is scarce: its seats, or of its units the one with the smallest share left. */
+            count: components["schemas"]["Count"];
             created_at: components["schemas"]["Timestamp"];
             customer: components["schemas"]["Licensee"];
             /** @description The customer's e-mail address. Missing if it has none. */
@@ -4878,6 +5003,7 @@ export interface components {
             id: components["schemas"]["LicenseId"];
             /** @description The last characters of its key. */
             key_hint: string;
+            kind: components["schemas"]["LicenseKind"];
             plan: components["schemas"]["LicensedPlan"];
             previous_key?: components["schemas"]["PreviousKey"] | null;
             product: components["schemas"]["LicensedProduct"];
@@ -4934,6 +5060,7 @@ export interface components {
             can_show_key: boolean;
             /** @description The last 20 changes of the subscription, newest first. */
             history: components["schemas"]["SubscriptionStep"][];
+            offer?: components["schemas"]["Offer"] | null;
             /** @description After a payment that the bank wants confirmed: the page where the buyer confirms it. */
             payment_url?: string;
             /** @description Its one-time payments, newest first. */
@@ -5001,6 +5128,11 @@ export interface components {
          * @example CODITECT-7K3M9-4QZXT-1V8NR-C2H6B-W5DJE-0GAPF
          */
         LicenseKey: string;
+        /**
+         * @description The kind of a plan and of its licenses.
+         * @enum {string}
+         */
+        LicenseKind: "floating" | "named" | "activation" | "trial" | "units";
         /** @description The new customer of a license. */
         LicenseMove: {
             /** @description The customer's id or reference. */
@@ -5275,7 +5407,7 @@ export interface components {
          * @description The kind of a mail.
          * @enum {string}
          */
-        MailKind: "key" | "trial_ending" | "renewal" | "payment_failed" | "cancelled" | "ended" | "license_full" | "invitation" | "sign_up" | "account_exists" | "address_in_use" | "confirmation" | "password_reset" | "ending" | "sign_in" | "purchase_failed" | "seats_added" | "updates_ending" | "updates_renewed";
+        MailKind: "key" | "trial_ending" | "renewal" | "payment_failed" | "cancelled" | "ended" | "license_full" | "invitation" | "sign_up" | "account_exists" | "address_in_use" | "confirmation" | "password_reset" | "ending" | "sign_in" | "purchase_failed" | "seats_added" | "updates_ending" | "updates_renewed" | "seat_assigned";
         /** @description How mail is sent. */
         MailSettings: {
             health?: components["schemas"]["MailHealth"] | null;
@@ -5407,6 +5539,16 @@ export interface components {
             unit: components["schemas"]["UnitName"];
             /** @description When it ends. A date without a time means its last moment in the vendor's time zone. */
             until: components["schemas"]["Timestamp"];
+        };
+        /** @description The user who gets a seat. */
+        NewAssignment: {
+            /** @description The e-mail address. Case is ignored. */
+            email: components["schemas"]["Email"];
+            /**
+             * @description Also mail the person how to start, at most once for a license in 45 days. It counts like an invitation, and needs a
+             *     plan with named seats.
+             */
+            mail?: boolean;
         };
         /** @description The new branding. A missing `name`, `colour` or `support` is removed. A missing link is kept, and `null` removes it. */
         NewBranding: {
@@ -5690,7 +5832,7 @@ export interface components {
             /**
              * Format: int64
              * @description For activations: how long a computer runs after its last check. `null` means forever, and needs an
-             *     endless certificate. Default: 30 days.
+             *     endless certificate. Default: 30 days, or a time between `check_every_seconds` and `free_after_seconds`.
              */
             offline_for_seconds?: number | null;
             /**
@@ -5724,7 +5866,8 @@ export interface components {
             trial_seconds?: number | null;
             /**
              * Format: int64
-             * @description How long a session lasts without a heartbeat, at least 2. Default for a new plan: 360.
+             * @description How long a session lasts without a heartbeat, at least 2. Default for a new plan: 360, or a third more than
+             *     a longer `heartbeat_seconds`.
              */
             ttl_seconds?: number | null;
             /**
@@ -6023,6 +6166,8 @@ export interface components {
             description?: string | null;
             features: string[];
             kind: components["schemas"]["OfferKind"];
+            /** @description The kind of its licenses. */
+            license_kind: components["schemas"]["LicenseKind"];
             plan_code: string;
             plan_id: components["schemas"]["PlanId"];
             plan_name: string;
@@ -6050,6 +6195,13 @@ export interface components {
             test_mode: boolean;
             /** Format: int32 */
             trial_days?: number | null;
+            /**
+             * Format: int64
+             * @description How long the product can be tried without an account; `null` if it has no such trial.
+             */
+            trial_seconds?: number | null;
+            /** @description The amounts of the plan's units. */
+            units: components["schemas"]["Counts"];
             /**
              * Format: int32
              * @description The days of updates that a one-time purchase or a renewal buys; `null` if updates never end.
@@ -6092,6 +6244,10 @@ export interface components {
         OneTimeFigures: {
             /** @description The licenses whose payment was not returned. */
             licenses: number;
+            /** @description The last twelve calendar months in UTC, the oldest first. */
+            months: components["schemas"]["SalesMonth"][];
+            /** @description The number of those payments. */
+            orders_30_days: number;
             /** @description What was paid and not returned, with taxes. */
             revenue: components["schemas"]["Money"][];
             /** @description The same for the payments of the last 30 days. */
@@ -6241,6 +6397,43 @@ export interface components {
             total?: number | null;
         };
         /** @description A page of a list. */
+        Page_FoundMachine: {
+            /** @description The items of this page. */
+            items: (components["schemas"]["Machine"] & {
+                customer_name: string;
+                license: components["schemas"]["LicenseId"];
+                /** @description The plan's name. */
+                plan: string;
+                /** @description The product's name. */
+                product: string;
+            })[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
+        Page_FoundSale: {
+            /** @description The items of this page. */
+            items: {
+                customer_id: components["schemas"]["CustomerId"];
+                customer_name?: string | null;
+                /** @description The id of the subscription or of the payment page at Stripe. */
+                id: string;
+                license_id?: components["schemas"]["LicenseId"] | null;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
         Page_Ghost: {
             /** @description The items of this page. */
             items: {
@@ -6367,6 +6560,8 @@ export interface components {
                  * @description The longest loan in days, from the entitlement `usher.borrow_days`. Missing if seats cannot be borrowed.
                  */
                 borrow_days?: number | null;
+                /** @description What is scarce: its seats, or of its units the one with the smallest share left. */
+                count: components["schemas"]["Count"];
                 created_at: components["schemas"]["Timestamp"];
                 customer: components["schemas"]["Licensee"];
                 /** @description The customer's e-mail address. Missing if it has none. */
@@ -6377,6 +6572,7 @@ export interface components {
                 id: components["schemas"]["LicenseId"];
                 /** @description The last characters of its key. */
                 key_hint: string;
+                kind: components["schemas"]["LicenseKind"];
                 plan: components["schemas"]["LicensedPlan"];
                 previous_key?: components["schemas"]["PreviousKey"] | null;
                 product: components["schemas"]["LicensedProduct"];
@@ -6482,6 +6678,8 @@ export interface components {
                 description?: string | null;
                 features: string[];
                 kind: components["schemas"]["OfferKind"];
+                /** @description The kind of its licenses. */
+                license_kind: components["schemas"]["LicenseKind"];
                 plan_code: string;
                 plan_id: components["schemas"]["PlanId"];
                 plan_name: string;
@@ -6509,6 +6707,13 @@ export interface components {
                 test_mode: boolean;
                 /** Format: int32 */
                 trial_days?: number | null;
+                /**
+                 * Format: int64
+                 * @description How long the product can be tried without an account; `null` if it has no such trial.
+                 */
+                trial_seconds?: number | null;
+                /** @description The amounts of the plan's units. */
+                units: components["schemas"]["Counts"];
                 /**
                  * Format: int32
                  * @description The days of updates that a one-time purchase or a renewal buys; `null` if updates never end.
@@ -6549,10 +6754,14 @@ export interface components {
                 explanation: string;
                 /** @description The id of its payment page at Stripe. */
                 id: string;
+                /** @description The kind of the plan's seats. */
+                kind: components["schemas"]["LicenseKind"];
                 license_id?: components["schemas"]["LicenseId"] | null;
                 /** @description When it was charged. */
                 paid_at: components["schemas"]["Timestamp"];
                 plan_id: components["schemas"]["PlanId"];
+                /** @description The names of the product and the plan. */
+                plan_name?: string | null;
                 /**
                  * Format: int32
                  * @description The seats that it adds.
@@ -6618,6 +6827,8 @@ export interface components {
         Page_Plan: {
             /** @description The items of this page. */
             items: (components["schemas"]["Terms"] & components["schemas"]["ShownSettings"] & {
+                /** @description Whether it gets no new licenses. */
+                archived: boolean;
                 /**
                  * Format: int64
                  * @description The longest loan in days, from the entitlement `usher.borrow_days`; 0 if seats cannot be borrowed.
@@ -6627,17 +6838,23 @@ export interface components {
                 code: string;
                 created_at: components["schemas"]["Timestamp"];
                 id: components["schemas"]["PlanId"];
+                kind: components["schemas"]["LicenseKind"];
                 /** @description The display name. */
                 name: string;
                 /** @description The plan's product. */
                 product: components["schemas"]["ProductId"];
                 /** @description The product's code. */
                 product_code: string;
+                /** @description That key. Missing if a release before 0.4.0 or an import has made it. */
+                trial_key?: string | null;
+                trial_license?: components["schemas"]["LicenseId"] | null;
                 /**
                  * Format: int32
                  * @description Starts at 1 and increases with every change. Also sent as `ETag`.
                  */
                 version: number;
+                /** @description After a creation or a change: the settings of the request that have no effect on this plan. Missing if there are none. */
+                warnings?: components["schemas"]["FieldError"][];
             })[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
             next_cursor?: string | null;
@@ -6670,6 +6887,24 @@ export interface components {
                  * @description Starts at 1 and increases with every change. Also sent as `ETag`.
                  */
                 version: number;
+            }[];
+            /** @description Send this as `cursor` to get the next page. `null` on the last page. */
+            next_cursor?: string | null;
+            /**
+             * Format: int64
+             * @description The total number of matching items. Only present if the request has `sort`.
+             */
+            total?: number | null;
+        };
+        /** @description A page of a list. */
+        Page_RefusalHelp: {
+            /** @description The items of this page. */
+            items: {
+                /** @description The code in the application's error. */
+                code: string;
+                next: string[];
+                /** @description As in the list of refusals. */
+                title: string;
             }[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
             next_cursor?: string | null;
@@ -6944,10 +7179,13 @@ export interface components {
                 in_use?: number | null;
                 /** @description The last characters of the license key. */
                 key_hint: string;
+                /** @description The kind of its license's seats. */
+                kind: components["schemas"]["LicenseKind"];
                 license: components["schemas"]["LicenseId"];
                 /**
                  * Format: int32
-                 * @description The limit that was reached, as of the latest attempt.
+                 * @description The limit that was reached, as of the latest attempt. If no seat was assigned: the seats, with the assigned ones as
+                 *     `in_use`.
                  */
                 limit?: number | null;
                 /** @description The plan's name. */
@@ -6955,6 +7193,8 @@ export interface components {
                 /** @description The product's name. */
                 product: string;
                 reason: components["schemas"]["RefusalReason"];
+                /** @description What happened, in words for the kind of its license. */
+                title: string;
                 /**
                  * Format: int64
                  * @description The number of attempts.
@@ -7035,10 +7275,14 @@ export interface components {
             explanation: string;
             /** @description The id of its payment page at Stripe. */
             id: string;
+            /** @description The kind of the plan's seats. */
+            kind: components["schemas"]["LicenseKind"];
             license_id?: components["schemas"]["LicenseId"] | null;
             /** @description When it was charged. */
             paid_at: components["schemas"]["Timestamp"];
             plan_id: components["schemas"]["PlanId"];
+            /** @description The names of the product and the plan. */
+            plan_name?: string | null;
             /**
              * Format: int32
              * @description The seats that it adds.
@@ -7192,6 +7436,8 @@ export interface components {
         };
         /** @description A plan: an edition of a product. */
         Plan: components["schemas"]["Terms"] & components["schemas"]["ShownSettings"] & {
+            /** @description Whether it gets no new licenses. */
+            archived: boolean;
             /**
              * Format: int64
              * @description The longest loan in days, from the entitlement `usher.borrow_days`; 0 if seats cannot be borrowed.
@@ -7201,17 +7447,23 @@ export interface components {
             code: string;
             created_at: components["schemas"]["Timestamp"];
             id: components["schemas"]["PlanId"];
+            kind: components["schemas"]["LicenseKind"];
             /** @description The display name. */
             name: string;
             /** @description The plan's product. */
             product: components["schemas"]["ProductId"];
             /** @description The product's code. */
             product_code: string;
+            /** @description That key. Missing if a release before 0.4.0 or an import has made it. */
+            trial_key?: string | null;
+            trial_license?: components["schemas"]["LicenseId"] | null;
             /**
              * Format: int32
              * @description Starts at 1 and increases with every change. Also sent as `ETag`.
              */
             version: number;
+            /** @description After a creation or a change: the settings of the request that have no effect on this plan. Missing if there are none. */
+            warnings?: components["schemas"]["FieldError"][];
         };
         /** @description Changes to a plan. Missing members are not changed. New terms apply to live sessions from their next heartbeat. */
         PlanChange: {
@@ -7221,6 +7473,8 @@ export interface components {
              *     default it may.
              */
             allow_chosen_fingerprints?: boolean;
+            /** @description An archived plan is not for sale and gets no new licenses. Its licenses work as before, and can be renewed. */
+            archived?: boolean;
             /**
              * Format: int64
              * @description The longest loan in days; 0 ends borrowing. It sets the entitlement `usher.borrow_days`.
@@ -7293,7 +7547,7 @@ export interface components {
             /**
              * Format: int64
              * @description For activations: how long a computer runs after its last check. `null` means forever, and needs an
-             *     endless certificate. Default: 30 days.
+             *     endless certificate. Default: 30 days, or a time between `check_every_seconds` and `free_after_seconds`.
              */
             offline_for_seconds?: number | null;
             /**
@@ -7328,7 +7582,8 @@ export interface components {
             trial_seconds?: number | null;
             /**
              * Format: int64
-             * @description How long a session lasts without a heartbeat, at least 2. Default for a new plan: 360.
+             * @description How long a session lasts without a heartbeat, at least 2. Default for a new plan: 360, or a third more than
+             *     a longer `heartbeat_seconds`.
              */
             ttl_seconds?: number | null;
             /**
@@ -7564,6 +7819,8 @@ export interface components {
             /** @description The product's code. */
             product: string;
             root: components["schemas"]["RootKeys"];
+            /** @description The key of the product's newest trial that is not archived. */
+            trial_key?: string | null;
             /** @description The addresses of the server. */
             urls: string[];
             /** @description The application reads `PREFIX_USHER_URL` instead of `USHER_URL`, and so on. */
@@ -7713,6 +7970,8 @@ export interface components {
             share?: components["schemas"]["AuditShare"] | null;
             /** @description The id of the object. */
             subject?: string | null;
+            /** @description For a refused acquire: what happened, as in the list of refusals. */
+            title?: string | null;
             user?: components["schemas"]["SessionUser"] | null;
         };
         /** Format: int64 */
@@ -7752,10 +8011,13 @@ export interface components {
             in_use?: number | null;
             /** @description The last characters of the license key. */
             key_hint: string;
+            /** @description The kind of its license's seats. */
+            kind: components["schemas"]["LicenseKind"];
             license: components["schemas"]["LicenseId"];
             /**
              * Format: int32
-             * @description The limit that was reached, as of the latest attempt.
+             * @description The limit that was reached, as of the latest attempt. If no seat was assigned: the seats, with the assigned ones as
+             *     `in_use`.
              */
             limit?: number | null;
             /** @description The plan's name. */
@@ -7763,11 +8025,21 @@ export interface components {
             /** @description The product's name. */
             product: string;
             reason: components["schemas"]["RefusalReason"];
+            /** @description What happened, in words for the kind of its license. */
+            title: string;
             /**
              * Format: int64
              * @description The number of attempts.
              */
             tries: number;
+        };
+        /** @description A refusal, and what its user can do. */
+        RefusalHelp: {
+            /** @description The code in the application's error. */
+            code: string;
+            next: string[];
+            /** @description As in the list of refusals. */
+            title: string;
         };
         RefusalId: string;
         /** @description The unit and the rule of a refusal. A member is missing if it does not apply. */
@@ -7824,6 +8096,8 @@ export interface components {
              * @description Further refusals that were only counted, because their licenses had used their budgets of recorded refusals.
              */
             counted: number;
+            /** @description The causes of the latest 500, in words for the kinds of their licenses, the most common first. */
+            most: components["schemas"]["CommonRefusal"][];
             /** Format: int64 */
             total: number;
         };
@@ -8050,6 +8324,14 @@ export interface components {
              */
             seats_sold: number;
             trials: components["schemas"]["TrialFigures"];
+        };
+        /** @description The one-time payments of a month that were not returned. */
+        SalesMonth: {
+            /** @description Such as `2027-03`. */
+            month: string;
+            orders: number;
+            /** @description With taxes. */
+            revenue: components["schemas"]["Money"][];
         };
         /**
          * @description The permissions of an API token: everything, heartbeat batches only, or those of the role with the same name.
@@ -8600,10 +8882,13 @@ export interface components {
             /** @description The time on the cluster clock. */
             at: components["schemas"]["Timestamp"];
             counted_from?: components["schemas"]["Timestamp"] | null;
+            /** @description Active licenses that expire soon, except those that a subscription renews. */
             ending: components["schemas"]["Ending"];
             /** @description The figures of each product with licenses. */
             products: components["schemas"]["ProductFigures"][];
             refusals: components["schemas"]["Refusals"];
+            /** @description Active licenses whose updates end soon. */
+            updates_ending: components["schemas"]["Ending"];
         };
         /** @description The support contact: an e-mail address or an `https://` URL. */
         Support: string;
@@ -8699,6 +8984,30 @@ export interface components {
              */
             token: string;
         };
+        /** @description The sum of what several licenses count of one thing. */
+        Total: {
+            /**
+             * Format: int64
+             * @description What the licenses without a limit have taken, beside `used`.
+             */
+            beyond: number;
+            /** @description The kind whose seats these are, or `units`. */
+            kind: components["schemas"]["LicenseKind"];
+            /**
+             * Format: int64
+             * @description The sum of the licenses that have a limit; `null` if none has one.
+             */
+            limit?: number | null;
+            /** @description All of this for people, such as `7 of 15 seats, and 2 without a limit`. */
+            text: string;
+            /** @description As in a license's `count`. */
+            unit: string;
+            /**
+             * Format: int64
+             * @description What is taken of `limit`. Without one, all that is taken.
+             */
+            used: number;
+        };
         /**
          * @description The set-up of a second factor, in two calls. The first, with only the password, returns a secret for the
          *     authenticator app. The second, with that secret and a code from the app, enables it.
@@ -8741,16 +9050,16 @@ export interface components {
             /** @description A date without a time means its last moment in the vendor's time zone. */
             ends_at: components["schemas"]["Timestamp"];
         };
-        /** @description All trial licenses so far. */
+        /** @description All trials so far: the trial licenses of customers, and the computers that trials without an account remember. */
         TrialFigures: {
             /**
              * Format: int64
-             * @description The customer has paid for the product, with this license or another.
+             * @description The customer has paid for the product, or the computer has used a new license that is not free.
              */
             converted: number;
             /**
              * Format: int64
-             * @description Neither expired nor converted.
+             * @description Those that have not ended, without the licenses of customers who have paid.
              */
             running: number;
             /** Format: int64 */
@@ -9149,7 +9458,7 @@ export interface components {
          * @description The type of an event.
          * @enum {string}
          */
-        WebhookEventType: "license.created" | "license.updated" | "license.suspended" | "license.reinstated" | "license.revoked" | "license.expiring_soon" | "license.expired" | "license.seat_limit_reached" | "customer.created" | "customer.updated" | "subscription.created" | "subscription.updated" | "subscription.payment_failed" | "subscription.cancelled" | "subscription.ended" | "ping" | "activation.created" | "activation.ended" | "license.unit_limit_reached";
+        WebhookEventType: "license.created" | "license.updated" | "license.suspended" | "license.reinstated" | "license.revoked" | "license.expiring_soon" | "license.expired" | "license.seat_limit_reached" | "customer.created" | "customer.updated" | "subscription.created" | "subscription.updated" | "subscription.payment_failed" | "subscription.cancelled" | "subscription.ended" | "ping" | "activation.created" | "activation.ended" | "license.unit_limit_reached" | "seat.assigned" | "seat.unassigned";
         /** @description The events to send again. */
         WebhookReplay: {
             /** @description Whether events that were delivered are sent again too. Default: false. */
@@ -9610,6 +9919,15 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
+        /** @description `STRIPE_REFUSED` */
+        STRIPE_REFUSED: {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
         /** @description `TOKEN_INVALID` */
         TOKEN_INVALID: {
             headers: {
@@ -9645,6 +9963,39 @@ export interface components {
 }
 export type $defs = Record<string, never>;
 export interface operations {
+    find_activations: {
+        parameters: {
+            query?: {
+                /** @description The maximum number of items per page. */
+                limit?: components["schemas"]["Limit"];
+                /** @description The `next_cursor` of the previous page. */
+                cursor?: string;
+                /** @description Only machines whose name contains this text, or the one with this id. */
+                search?: components["schemas"]["Search"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of machines, by license. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_FoundMachine"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
     check_permit: {
         parameters: {
             query?: never;
@@ -9961,6 +10312,8 @@ export interface operations {
                 limit?: components["schemas"]["Limit"];
                 /** @description The `next_cursor` of the previous page. */
                 cursor?: string;
+                /** @description Only the payments of this customer. */
+                customer?: components["schemas"]["CustomerId"];
             };
             header?: never;
             path?: never;
@@ -10166,6 +10519,36 @@ export interface operations {
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    find_sale: {
+        parameters: {
+            query: {
+                /** @description The number of an invoice, or Stripe's id of an invoice, payment, charge, refund, dispute or subscription. */
+                text: components["schemas"]["Handle"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The sale, or none. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_FoundSale"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            409: components["responses"]["STRIPE_REFUSED"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
         };
     };
     get_billing_settings: {
@@ -12895,7 +13278,7 @@ export interface operations {
         };
         requestBody: {
             content: {
-                "application/json": components["schemas"]["AssignmentRequest"];
+                "application/json": components["schemas"]["NewAssignment"];
             };
         };
         responses: {
@@ -16209,12 +16592,41 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    list_refusal_help: {
+        parameters: {
+            query: {
+                /** @description The kind of license. */
+                kind: components["schemas"]["LicenseKind"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The refusals, the most common first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Page_RefusalHelp"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
     get_refusal: {
         parameters: {
             query?: never;
             header?: never;
             path: {
-                /** @description The refusal's id, `ref_…`. */
+                /** @description The refusal's id, `ref_…`, or the `request_id` in the application's error. */
                 id: string;
             };
             cookie?: never;

@@ -1,13 +1,15 @@
-// For the vendor: a customer's subscription and its invoices. Only one is shown at a time, because each needs a call to Stripe.
+// For the vendor: a customer's payments, subscriptions and invoices. Only one subscription is shown at a time, because each needs a call to Stripe.
 import { NativeSelect, Stack } from '@mantine/core';
-import { useQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { billing } from '../api/billing';
 import type { License } from '../api/queries';
 import { Panel } from '../ui/PageLayout';
 import { QueryResult } from '../ui/QueryResult';
+import { PagedTable } from '../ui/Table';
 import { SubscriptionFacts } from './BillingPanel';
 import { Invoices } from './Invoices';
+import { paymentColumns } from './Payments';
 import { StripeLink } from './StripeLink';
 
 const nameOf = ({ product, plan, key_hint }: License) => `${product.name} ${plan.name} (…${key_hint})`;
@@ -38,6 +40,16 @@ export function CustomerBilling({ licenses }: { licenses: License[] }) {
       }
     >
       <Subscription key={shown.id} license={shown.id} />
+    </Panel>
+  );
+}
+
+export function CustomerPayments({ customer }: { customer: string }) {
+  const query = useInfiniteQuery(billing.payments(customer));
+  if (query.isPlaceholderData || !query.data?.pages[0]?.items.length) return null;
+  return (
+    <Panel title="One-time payments" flush>
+      <PagedTable label="One-time payments" query={query} id={({ id }) => id} columns={paymentColumns} empty={null} />
     </Panel>
   );
 }

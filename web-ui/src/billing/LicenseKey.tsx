@@ -6,6 +6,7 @@ import { billing } from '../api/billing';
 import type { License } from '../api/queries';
 import { useAccount } from '../auth/login';
 import { KeyUsageGuide } from '../integrate/KeyUsageGuide';
+import { MailKey } from '../mail/MailKeys';
 import { QueryResult } from '../ui/QueryResult';
 import { useReturnFocus } from '../ui/returnFocus';
 
@@ -25,6 +26,7 @@ function WithExamples({ id }: { id: string }) {
       {({ key }) => (
         <Stack>
           <KeyBox value={key} />
+          <MailKey license={key} />
           <KeyUsageGuide license={key} />
         </Stack>
       )}

@@ -92,7 +92,7 @@ export function NewPrice(props: { plan: string; name?: string; once?: string; on
         submit();
       }}
     >
-      <SimpleGrid cols={{ base: 2, xs: 3 }}>
+      <SimpleGrid cols={{ base: 2, xs: once ? 2 : 3 }} style={{ alignItems: 'end' }}>
         {money(once ?? 'Amount for one seat', 'amount')}
         <TextInput label="Currency" maxLength={3} {...form.getInputProps('currency')} />
         {!once && (

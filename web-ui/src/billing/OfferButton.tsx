@@ -3,6 +3,8 @@ import { useQuery } from '@tanstack/react-query';
 import { billing } from '../api/billing';
 import type { Plan } from '../api/queries';
 import { usePermissions } from '../auth/login';
+import { choosePrice, isPaid, priceText } from '../format/price';
+import { seatNoun } from '../format/seats';
 import { OFFER_KINDS } from './states';
 
 /** Shows how a plan is sold. Operators can press it to change that. */
@@ -10,11 +12,24 @@ export function OfferButton({ plan, onClick }: { plan: Plan; onClick: () => void
   const offers = useQuery(billing.offers).data?.items;
   const mayChange = usePermissions().sell;
   if (!offers) return null;
-  const { name } = OFFER_KINDS[offers.find(({ plan_id }) => plan_id === plan.id)?.kind ?? 'not_for_sale'];
-  if (!mayChange) return name;
+  const offer = offers.find(({ plan_id }) => plan_id === plan.id);
+  const { name } = OFFER_KINDS[offer?.kind ?? 'not_for_sale'];
+  const price = offer && isPaid(offer) && choosePrice(offer.prices, {});
   return (
-    <Button variant="default" size="compact-xs" aria-label={`Offer of ${plan.name}: ${name}`} onClick={onClick}>
-      {name}
-    </Button>
+    <div>
+      {mayChange ? (
+        <Button variant="default" size="compact-xs" aria-label={`Offer of ${plan.name}: ${name}`} onClick={onClick}>
+          {name}
+        </Button>
+      ) : (
+        name
+      )}
+      {price && (
+        <div className="dim small">
+          {priceText(price)}
+          {offer.kind !== 'one_time' && ` for each ${seatNoun(plan)}`}
+        </div>
+      )}
+    </div>
   );
 }

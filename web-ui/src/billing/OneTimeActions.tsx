@@ -1,8 +1,7 @@
 // For a customer's admin: more seats and further updates for a license that was paid once.
 import { Button, NativeSelect, Text } from '@mantine/core';
-import { useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { billing, type LicenseBilling, type Offer, type Price } from '../api/billing';
+import type { LicenseBilling, Offer, Price } from '../api/billing';
 import { api, type Schemas } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
@@ -20,7 +19,7 @@ const PACKS_MAX = 50;
 export function OneTimeActions({ license, sold }: { license: License; sold: LicenseBilling }) {
   const { id } = license;
   const { dialog, open, close } = useDialog<`${'more' | 'updates'}:${string}`>();
-  const offer = useQuery(billing.offers).data?.items.find(({ plan_id }) => plan_id === license.plan.id);
+  const { offer } = sold;
   if (!offer) return null;
   const wish = { currency: sold.payments[0]?.currency };
   const [price, renewalPrice] = [offer.prices, offer.renewal_prices].map((prices) => choosePrice(prices, wish));

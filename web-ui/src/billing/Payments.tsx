@@ -1,8 +1,9 @@
 // For the vendor: one-time payments.
 import { Link } from '@tanstack/react-router';
 import type { Payment } from '../api/billing';
-import { money } from '../format/price';
-import { quantity } from '../format/refusal';
+import { hasSessions } from '../format/kinds';
+import { money, updatesText } from '../format/price';
+import { isUnlimited, seatCount, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import type { Tone } from '../format/tone';
 import { Status } from '../ui/Status';
@@ -17,9 +18,14 @@ const STATES: { [state in Payment['state']]: { name: string; tone: Tone } } = {
   lost: { name: 'Dispute lost', tone: 'bad' },
 };
 
-function boughtText({ buys, seats, updates_days }: Payment): string {
-  if (buys === 'updates') return `${quantity(updates_days ?? 0, 'day')} of updates`;
-  return buys === 'seats' ? quantity(seats, 'more seat') : `License with ${quantity(seats, 'seat')}`;
+function boughtText({ buys, seats, updates_days, kind, plan_name }: Payment): string {
+  const [noun, of] = [
+    seatNoun({ seat: hasSessions({ kind }) ? 'floating' : 'activation', kind }),
+    plan_name ?? 'License',
+  ];
+  if (buys === 'updates') return `${of}: ${updatesText({ updates_days })}`;
+  if (buys === 'seats') return `${of}: ${seatCount(seats, `more ${noun}`)}`;
+  return isUnlimited(seats) ? of : `${of} with ${seatCount(seats, noun)}`;
 }
 
 export const paymentColumns: Column<Payment>[] = [

@@ -6,24 +6,26 @@ import { billing, type Subscription } from '../api/billing';
 import type { License } from '../api/queries';
 import { furtherDates } from '../format/license';
 import { priceText } from '../format/price';
-import { countsComputers } from '../format/seats';
 import { dateText } from '../format/time';
 import { Callout } from '../ui/Callout';
 import { FactList } from '../ui/FactList';
 import { Panel } from '../ui/PageLayout';
-import { SeatUsage } from '../ui/SeatUsage';
+import { countFact } from '../ui/SeatUsage';
 import { EndDate } from '../ui/Time';
 import { BillingActions } from './BillingActions';
 import { Invoices } from './Invoices';
 import { SubscriptionStatus } from './states';
 
 /** `isBrief` is for the page of the license, which shows most facts already. */
-export function SubscriptionPanel({ license, isBrief }: { license: License; isBrief?: boolean }) {
+export function SubscriptionPanel(props: { license: License; isBrief?: boolean; hasInvoices?: boolean }) {
+  const { license, isBrief, hasInvoices = !isBrief } = props;
   const sold = useQuery(billing.ofLicense(license.id)).data;
   if (!sold || sold.source === 'manual') return null;
   const { subscription } = sold;
   const advice = subscription && adviceOn(subscription, license);
   const free = sold.source === 'trial' ? 'Free trial' : sold.source === 'one_time' ? 'Paid once' : 'Free';
+  const hasActions = Boolean(subscription ?? sold.renewal) || sold.can_add_seats || sold.can_buy;
+  if (!hasActions && !hasInvoices) return null;
   const changedAt = subscription?.changed_at ?? sold.payments.map(({ id, state }) => id + state).join();
   return (
     <Panel
@@ -37,9 +39,7 @@ export function SubscriptionPanel({ license, isBrief }: { license: License; isBr
           <FactList
             facts={{
               'List price': subscription?.price ? priceText(subscription.price, subscription.seats) : free,
-              [countsComputers(license) ? 'Computers' : 'Seats in use']: (
-                <SeatUsage inUse={license.seats.in_use} limit={license.seats.limit} />
-              ),
+              ...countFact(license),
               ...(subscription?.state === 'active'
                 ? { Renews: <EndDate time={subscription.period_end} /> }
                 : { 'License ends': <EndDate time={license.expires_at} /> }),
@@ -50,7 +50,7 @@ export function SubscriptionPanel({ license, isBrief }: { license: License; isBr
         )}
         <BillingActions license={license} sold={sold} hidesKey={isBrief} />
       </Stack>
-      {changedAt && !isBrief && <Invoices license={license.id} changedAt={changedAt} />}
+      {changedAt && hasInvoices && <Invoices license={license.id} changedAt={changedAt} />}
     </Panel>
   );
 }

@@ -4,70 +4,50 @@ import { type ActivationDays, figureQuery } from '../api/analytics';
 import { quantity } from '../format/refusal';
 import { DAY, dateInputValue, dateText, startOfDay } from '../format/time';
 import { UTC } from '../format/timeZone';
-import { Grid, Plot } from '../plots/Plot';
-import { room, ticks, topOf } from '../plots/scale';
+import { BARS_HEIGHT, Bars } from '../plots/Bars';
+import { Plot } from '../plots/Plot';
 import { QueryResult } from '../ui/QueryResult';
-import { Table } from '../ui/Table';
-
-const HEIGHT = 200;
-const LEFT = 44;
-const TOP = 10;
-const BOTTOM = 26;
+import { type Column, Table } from '../ui/Table';
 
 const short = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' });
 
 export function ActivationsPlot({ license, days }: { license: string; days: number }) {
   const from = startOfDay(dateInputValue(new Date(Date.now() - (days - 1) * DAY * 1000).toISOString(), UTC), UTC);
   const query = useQuery(figureQuery<ActivationDays>(license, 'activations', { from }));
-  return <QueryResult query={query}>{({ days }) => <Bars days={days} />}</QueryResult>;
+  return <QueryResult query={query}>{(data) => <Days {...data} />}</QueryResult>;
 }
 
-function Bars({ days }: Pick<ActivationDays, 'days'>) {
-  const top = topOf(days.map(({ in_use }) => in_use));
-  const y = (count: number) => TOP + (HEIGHT - TOP - BOTTOM) * (1 - count / top);
+function Days({ days, converted }: ActivationDays) {
   const sum = (name: 'activated' | 'deactivated') => days.reduce((sum, day) => sum + day[name], 0);
-  const changes = `${quantity(sum('activated'), 'computer')} activated, ${sum('deactivated').toLocaleString('en')} deactivated`;
+  const isTrial = converted != null;
+  const changes = isTrial
+    ? `${quantity(sum('activated'), 'trial')} started, ${converted.toLocaleString('en')} converted`
+    : `${quantity(sum('activated'), 'computer')} activated, ${sum('deactivated').toLocaleString('en')} deactivated`;
+  const bars = days.map(({ day, activated, in_use }) => ({
+    label: short.format(new Date(day)),
+    value: isTrial ? activated : in_use,
+  }));
+  const columns: Column<ActivationDays['days'][number]>[] = [
+    { label: 'Day', cell: ({ day }) => dateText(day, UTC) },
+    { label: isTrial ? 'Started' : 'Activated', align: 'right', cell: ({ activated }) => activated },
+    { label: 'Deactivated', align: 'right', cell: ({ deactivated }) => deactivated },
+    { label: 'In use', align: 'right', cell: ({ in_use }) => in_use },
+  ];
   return (
     <Plot
-      label={`Activated computers per day. ${changes}.`}
-      height={HEIGHT}
-      legend={[{ of: 'peak', text: `Computers in use. In this period: ${changes}` }]}
+      label={`${isTrial ? 'New trials' : 'Activated computers'} per day. ${changes}.`}
+      height={BARS_HEIGHT}
+      legend={[{ of: 'peak', text: `${isTrial ? 'New trials' : 'Computers in use'}. In this period: ${changes}` }]}
       table={() => (
         <Table
           label="Computers per day"
           rows={days}
           id={({ day }) => day}
-          columns={[
-            { label: 'Day', cell: ({ day }) => dateText(day, UTC) },
-            { label: 'Activated', align: 'right', cell: ({ activated }) => activated },
-            { label: 'Deactivated', align: 'right', cell: ({ deactivated }) => deactivated },
-            { label: 'In use', align: 'right', cell: ({ in_use }) => in_use },
-          ]}
+          columns={columns.slice(0, isTrial ? 2 : undefined)}
         />
       )}
     >
-      {(width) => {
-        const step = (width - LEFT) / Math.max(7, days.length);
-        const every = Math.ceil(Math.max(7, days.length) / room(width - LEFT, 72, 8));
-        return (
-          <>
-            <Grid ticks={ticks(top)} y={y} left={LEFT} right={width} />
-            {days.map(({ day, in_use }, place) => {
-              const x = LEFT + (place + 0.1) * step;
-              return (
-                <g key={day}>
-                  <rect className="peak" x={x} y={y(in_use)} width={step * 0.8} height={y(0) - y(in_use)} />
-                  {place % every === 0 && x < width - 36 && (
-                    <text x={x} y={HEIGHT - 8}>
-                      {short.format(new Date(day))}
-                    </text>
-                  )}
-                </g>
-              );
-            })}
-          </>
-        );
-      }}
+      {(width) => <Bars bars={bars} width={width} />}
     </Plot>
   );
 }

@@ -4,7 +4,7 @@ import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import { type Computer, computers, type Moves } from '../api/computers';
 import type { License } from '../api/queries';
-import { usePermissions } from '../auth/login';
+import { useAccount, usePermissions } from '../auth/login';
 import { computerName, ghostsText, movesText } from '../format/computers';
 import { seatCount } from '../format/seats';
 import { dateText } from '../format/time';
@@ -113,6 +113,7 @@ export function Computers({ license, more }: { license: License; more?: ReactNod
 function Notes({ license: { seats }, moves }: { license: License; moves: Moves }) {
   const ghosts = seats.ended_permits ?? seats.ghosts + moves.endless_ghosts;
   const until = moves.over_seats_until;
+  const isCustomer = useAccount()?.customer !== undefined;
   if (seats.in_use === 0 && ghosts === 0) return null;
   return (
     <Stack className="inside" gap="xs">
@@ -124,7 +125,10 @@ function Notes({ license: { seats }, moves }: { license: License; moves: Moves }
         </Callout>
       )}
       <Text size="xs" c="dimmed">
-        {moves.limit > 0 && 'A team admin uses one move to deactivate a computer. '}
+        {moves.limit > 0 &&
+          (isCustomer
+            ? 'Deactivating a computer uses one move. '
+            : 'The customer uses one move to deactivate a computer. ')}
         {movesText(moves)} {ghosts > 0 && ghostsText(ghosts)} "Last seen" can be a day behind.
       </Text>
     </Stack>

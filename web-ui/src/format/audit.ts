@@ -1,5 +1,6 @@
 // Audit records as text.
 import type { Record } from '../api/queries';
+import { quantity } from './refusal';
 import { dateText } from './time';
 import { UTC } from './timeZone';
 import type { Tone } from './tone';
@@ -13,6 +14,8 @@ const INFINITIVES: { [name: string]: string } = {
   update_product: 'change a product',
   create_plan: 'create a plan',
   update_plan: 'change a plan',
+  archive_plan: 'archive a plan',
+  unarchive_plan: 'bring back a plan',
   create_customer: 'create a customer',
   update_customer: 'change a customer',
   create_license: 'create a license',
@@ -118,6 +121,8 @@ const PAST: { [name: string]: string } = {
   update_product: 'Product changed',
   create_plan: 'Plan created',
   update_plan: 'Plan changed',
+  archive_plan: 'Plan archived',
+  unarchive_plan: 'Plan brought back',
   create_customer: 'Customer created',
   update_customer: 'Customer changed',
   create_license: 'License created',
@@ -280,7 +285,7 @@ export function recordText(record: Record): string {
     case 'dropped':
       return `${DROPPED[record.history ?? ''] ?? 'History'} before ${record.before ? dateText(record.before, UTC) : ''} deleted`;
     case 'refused':
-      return command.startsWith('acquire') ? 'Seat refused' : `Could not ${commandText(command)}`;
+      return command.startsWith('acquire') ? 'Refused' : `Could not ${commandText(command)}`;
     default:
       if (record.changes?.some(({ field }) => field === 'key_hint')) return 'License key replaced';
       return `${PAST[command] ?? capitalized(commandText(command))}${whose(record)}`;
@@ -298,6 +303,7 @@ function whose({ command, email }: Record): string {
 export function recordReason({ event, command, reason }: Record) {
   if (event === 'deactivated') return DEACTIVATED[reason ?? ''] ?? reason;
   if (event === 'left_queue') return LEFT_QUEUE[reason ?? ''] ?? reason;
+  if (command === 'extend_trial') return reason?.replace(/^act_\w+ until (\S+)$/, (_, end) => `until ${dateText(end)}`);
   return command === 'replace_key' || command === 'change_units' || command === 'borrow_seat'
     ? reason?.replace(/\d{4}-\S+Z$/, (time) => dateText(time, command === 'borrow_seat' ? UTC : undefined))
     : reason;
@@ -310,5 +316,11 @@ export function recordTone(record: Record): Tone {
   return 'quiet';
 }
 
-/** A code such as SEAT_LIMIT_REACHED in lower-case words. */
-export const codeText = (code: string) => code.toLowerCase().replaceAll('_', ' ');
+/** Why a command was refused. */
+export const recordCause = ({ title, code }: Record) => title ?? code?.toLowerCase().replaceAll('_', ' ');
+
+/** What was in use after a record. */
+export const inUseText = ({ event, in_use }: Record) =>
+  event === 'activated' || event === 'deactivated'
+    ? `${quantity(in_use ?? 0, 'computer')} in all`
+    : `${quantity(in_use ?? 0, 'seat')} in use`;

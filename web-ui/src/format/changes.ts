@@ -42,6 +42,7 @@ export function fieldText(command: string | null | undefined, field: string, val
   if (field === 'seats' && value == null) return command === 'update_license' ? "the plan's number" : '–';
   if (field === 'expires_at') return value ? dateText(String(value)) : 'never';
   if (field === 'updates_until') return value ? dateText(String(value), UTC) : 'no end';
+  if (field === 'late_seconds' && !value) return 'none';
   if (field === 'key_hint') return `…${value}`;
   if (field === 'extra_seats') {
     const extra = value as License['seats']['extra'];

@@ -19,7 +19,16 @@ test('an invoice has a row for each license and their total', () => {
     { license: license('7K3QD', 2), seats: 2, hours: [] },
   ]);
   const lines = csv(rows, invoiceColumns({ name: 'Ada Ltd', reference: null }, '2026-11')).split('\r\n');
-  expect(lines[1]).toBe('Ada Ltd,,2026-11,Studio Team,WA5FE,5,5,6,7');
-  expect(lines[2]).toBe('Ada Ltd,,2026-11,Studio Team,7K3QD,2,0,0,0');
-  expect(lines[3]).toBe('Ada Ltd,,2026-11,Total,,7,5,6,7');
+  expect(lines[1]).toBe('Ada Ltd,,2026-11,Studio Team,WA5FE,5,5,6,7,seats,,');
+  expect(lines[2]).toBe('Ada Ltd,,2026-11,Studio Team,7K3QD,2,0,0,0,seats,,');
+  expect(lines[3]).toBe('Ada Ltd,,2026-11,Total,,7,5,6,7,,,');
+  const mixed = invoiceRows([
+    { license: license('WA5FE', 1), seats: 10_000_000, hours: [hour(2, 2)], units: { cores: 56 } },
+    { license: { ...license('7K3QD', 3), seat: 'activation' }, seats: 3, hours: [], computers: 2 },
+  ]);
+  expect(
+    csv(mixed, invoiceColumns({ name: 'A' }, '2026-11').slice(5))
+      .split('\r\n')
+      .slice(1, 4),
+  ).toEqual(['unlimited,2,2,0,seats,,56 cores', '3,2,0,0,computers,,', ',,2,0,,,']);
 });

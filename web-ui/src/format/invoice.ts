@@ -1,18 +1,25 @@
 // A month's usage of a customer, for its invoice.
 import type { License, UsageHour } from '../api/queries';
 import type { Columns } from './csv';
+import { isUnlimited, seatNoun } from './seats';
+import { type Counts, countsText } from './units';
 
 export interface LicenseUsage {
   license: License;
   hours: UsageHour[];
   /** The most seats that the license had in the month; missing if its history does not say. */
   seats?: number;
+  /** For computers: the most that were activated on a day. */
+  computers?: number;
+  /** For a pool: the peak of each unit. */
+  units?: Counts;
 }
 
 interface Row {
   license?: License;
   seats?: number;
-  peak: number;
+  peak?: number;
+  units?: Counts;
   sessions: number;
   refused: number;
 }
@@ -40,19 +47,22 @@ const sum = (values: number[]) => values.reduce((total, value) => total + value,
 
 /** A row for each license, and their total. */
 export function invoiceRows(usage: LicenseUsage[]): Row[] {
-  const rows = usage.map(({ license, hours, seats }) => ({
+  const rows = usage.map(({ license, hours, seats, computers, units }) => ({
     license,
-    seats,
-    peak: Math.max(0, ...hours.map(({ peak }) => peak)),
+    seats: license.trial ? undefined : seats,
+    units,
+    peak: computers ?? Math.max(0, ...hours.map(({ peak }) => peak)),
     sessions: sum(hours.map(({ grants }) => grants)),
     refused: sum(hours.flatMap(({ refusals }) => Object.values(refusals))),
   }));
   const total = (of: (row: Row) => number) => sum(rows.map(of));
+  // Computers, people and seats have no common sum.
+  const isAlike = new Set(usage.map(({ license }) => seatNoun(license))).size <= 1;
   return [
     ...rows,
     {
-      seats: rows.some(({ seats }) => seats === undefined) ? undefined : total(({ seats = 0 }) => seats),
-      peak: total(({ peak }) => peak),
+      seats: !isAlike || rows.some(({ seats }) => seats === undefined) ? undefined : total(({ seats = 0 }) => seats),
+      peak: isAlike ? total(({ peak = 0 }) => peak) : undefined,
       sessions: total(({ sessions }) => sessions),
       refused: total(({ refused }) => refused),
     },
@@ -65,8 +75,11 @@ export const invoiceColumns = (customer: { name: string; reference?: string | nu
   ['Month', () => month],
   ['License', ({ license }) => (license ? `${license.product.name} ${license.plan.name}` : 'Total')],
   ['Key ends with', ({ license }) => license?.key_hint],
-  ['Seats', ({ seats }) => seats],
+  ['Seats', ({ seats }) => (seats && isUnlimited(seats) ? 'unlimited' : seats)],
   ['Peak seats in use', ({ peak }) => peak],
   ['Sessions', ({ sessions }) => sessions],
   ['Refused attempts', ({ refused }) => refused],
+  ['Seats are', ({ license }) => license && `${seatNoun(license)}s`],
+  ['Assigned now', ({ license }) => (license?.plan.holder === 'named_user' ? license.seats.assigned : undefined)],
+  ['Peak units', ({ units }) => countsText(units)],
 ];

@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
-import { keyCandidates, keyHint, pastedId, refusalLink, searchTerm } from './pasted';
+import { keyCandidates, keyHint, pastedId, refusalLink, saleName, searchTerm } from './pasted';
 
 const KEY = 'STUDIO-7K3QD-02M9X-ZZ81A-4RTFH-CY5W0-WA5FE';
+
+test('a sale is named by an id of Stripe or the number of an invoice', () => {
+  const texts = ['Refund of ch_3Nq8xLkd?', '#a1b2c3d4-0007', 'in_use', 'build-srv01'];
+  expect(texts.map(saleName)).toEqual(['ch_3Nq8xLkd', 'A1B2C3D4-0007', null, null]);
+});
 
 test('a license key is recognised however it was pasted', () => {
   for (const text of [

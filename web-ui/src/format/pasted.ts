@@ -48,4 +48,14 @@ export function searchTerm(text: string): string {
 export const refusalLink = (text: string) => /why_[\w-]+/.exec(cleaned(text).replace(/[\r\n]+/g, ''))?.[0] ?? null;
 
 /** The first id in a text, such as `ref_…` or `lic_…`, or null. */
-export const pastedId = (text: string) => /\b(lic|cus|prd|pln|per|ref|ses)_[0-9a-z]+/.exec(text)?.[0] ?? null;
+export const pastedId = (text: string) => /\b(lic|cus|prd|pln|per|ref|ses|act)_[0-9a-z]+/.exec(text)?.[0] ?? null;
+
+/** The id of the request in an application's error, or null. */
+export const requestId = (text: string) => /\breq_[0-9a-z]+/.exec(text)?.[0] ?? null;
+
+/** The first of Stripe's ids of a sale in a text, or the number of an invoice if that is all of the text. Otherwise null. */
+export const saleName = (text: string) =>
+  (/\b(in|pi|ch|py|re|dp|du|cs|sub)_[a-z_]*[\dA-Z]\w+/.exec(text) ??
+    /^#?([A-Z0-9]{2,12}-\d{4,8})$/i.exec(cleaned(text)))?.[0]
+    .replace(/^#/, '')
+    .replace(/^[^_]+$/, (number) => number.toUpperCase()) ?? null;

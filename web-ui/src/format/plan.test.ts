@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { License, Plan } from '../api/queries';
-import { countAffected, licenseChangeEffects, offlineText, planChangeEffects } from './plan';
+import { countAffected, licenseChangeEffects, offlineText, planChangeEffects, reviewOf } from './plan';
 
 const SEATS = { limit: 5, overage: 0, own: null, in_use: 0, sessions: 0, ghosts: 0, assigned: 0 };
 
@@ -62,6 +62,21 @@ test('fewer seats than in use or assigned are explained', () => {
     '5 seats are assigned and stay assigned, but only 4 can be in use at once. To assign others, remove some first.',
   ]);
   expect(licenseChangeEffects(license({ assigned: 5 }, named), plan(named), null)).toEqual([]);
+});
+
+test('a review names only the licenses and trials that change', () => {
+  const review = (of: Partial<Plan>, change: object, items: License[]) =>
+    reviewOf(plan(of), change, { items, complete: true });
+  const desktop = { seat: 'activation', activation: {} } as Plan;
+  expect(review(desktop, { seats: 2 }, [license({ in_use: 3 }), license({ own: 3, in_use: 3 })])).toEqual([
+    '1 license will have 2 computers.',
+    '1 license will keep the number that was bought or set for it.',
+    '1 license will be over the limit: after 14 days, the newest computers stop.',
+  ]);
+  expect(review(desktop, { trial_seconds: 30 * 86_400 }, [{ ...license({}), count: { used: 5 } } as License])).toEqual([
+    'Only trials that start from now on last 30 days. 5 running trials keep their ends.',
+  ]);
+  expect(review({}, { name: 'Teams' }, [license({ sessions: 1 })])).toEqual(['Customers see the new name.']);
 });
 
 test('a plan says what happens to an app without a connection', () => {

@@ -1,9 +1,11 @@
 // Describes how a change of a plan, or of a license's plan and seats, affects current users.
 
+import type { Schemas } from '../api/client';
 import type { AllItems, License, Plan } from '../api/queries';
 import { entitlementsText } from './entitlements';
+import { countOf, includedText } from './kinds';
 import { quantity } from './refusal';
-import { countsComputers, seatNumber } from './seats';
+import { countsComputers, seatCount, seatNoun, seatNumber } from './seats';
 import { durationText } from './time';
 import { countsText } from './units';
 
@@ -73,6 +75,8 @@ export const TERMS: { [field: string]: string } = {
 export function offlineText(plan: Pick<Plan, 'offline' | 'grace_seconds' | 'offline_start' | 'activation'>): string {
   const { offline, grace_seconds, offline_start, activation } = plan;
   const seconds = activation?.offline_for_seconds;
+  if (activation?.trial_seconds && (!seconds || seconds >= activation.trial_seconds))
+    return 'App runs on until the trial ends';
   if (activation) return seconds ? `App runs on for ${durationText(seconds)}` : 'App runs on forever';
   const [app, seat] = termText('offline', offline).split(', ');
   if (offline_start) return `App runs and starts offline for ${durationText(grace_seconds)}, ${seat}`;
@@ -80,11 +84,18 @@ export function offlineText(plan: Pick<Plan, 'offline' | 'grace_seconds' | 'offl
 }
 
 /** How often an app of this plan calls, and when a silent one loses its seat. */
-export function reportsText({ activation, heartbeat_seconds, ttl_seconds }: Plan): string {
+export function reportsText({ activation, heartbeat_seconds, ttl_seconds, holder }: Plan): string {
   const every = `every ${durationText(activation?.check_every_seconds ?? heartbeat_seconds)}`;
-  if (activation?.trial_seconds) return `${every}, trial of ${durationText(activation.trial_seconds)}`;
+  if (activation?.trial_seconds || holder === 'named_user') return every;
   const freed = activation ? activation.free_after_seconds : ttl_seconds;
   return freed ? `${every}, seat freed after ${durationText(freed)}` : every;
+}
+
+/** What a license of this plan has. */
+export function planIncludes(plan: Plan): string {
+  const { activation, seats, units, overage_max } = plan;
+  if (activation?.trial_seconds) return `${durationText(activation.trial_seconds)} on each computer`;
+  return `${includedText(seats, seatNoun(plan), units)}${overage_max ? ` + ${overage_max}` : ''}`;
 }
 
 /** The value of a term as text. */
@@ -151,16 +162,63 @@ export function planChangeEffects(before: Plan['holder'], after: Plan['holder'],
 }
 
 /** The effect of turning the offline start on or off. */
-export const offlineStartEffect = (isOn: boolean) =>
+const offlineStartEffect = (isOn: boolean) =>
   isOn
     ? 'A computer can start offline once it has had a seat under the new terms.'
     : 'A computer on which the app is closed now can still start it offline until its offline time ends.';
 
-/** The effects of changed terms on a plan with activations. */
-export const activationChangeEffects = ({ licenses, more }: Affected) => [
-  `${quantity(licenses, 'license')}${more ? ' or more' : ''}.`,
-  'Each computer gets the new terms at its next check.',
-];
+/** Everything that a change of a plan does to its licenses, one sentence each. */
+export function reviewOf(plan: Plan, change: Schemas['PlanChange'], all: AllItems<License>): string[] {
+  const { name, seats, trial_seconds, entitlements, offline_start, ...others } = change;
+  const standing = all.items.filter(({ status }) => status !== 'revoked');
+  const counted = (count: number) => `${quantity(count, 'license')}${all.complete ? '' : ' or more'}`;
+  const effects = name === undefined ? [] : ['Customers see the new name.'];
+  if (standing.length === 0) return ['The plan has no licenses yet.'];
+  if (trial_seconds !== undefined) {
+    const running = standing.reduce((sum, license) => sum + countOf(license).used, 0);
+    const kept =
+      running > 0
+        ? ` ${quantity(running, 'running trial')} ${running === 1 ? 'keeps its end' : 'keep their ends'}.`
+        : '';
+    effects.push(`Only trials that start from now on last ${termText('trial_seconds', trial_seconds)}.${kept}`);
+  }
+  if (typeof seats === 'number') {
+    const following = standing.filter((license) => license.seats.own == null);
+    const [noun, keeping] = [seatNoun(plan), standing.length - following.length];
+    const over = following.filter(
+      ({ seats: now }) => Math.max(now.in_use, now.assigned) > seats + now.overage + (now.extra?.seats ?? 0),
+    );
+    effects.push(`${counted(following.length)} will have ${seatCount(seats, noun)}.`);
+    if (keeping > 0)
+      effects.push(
+        `${counted(keeping)} will keep the number that was bought or set for ${keeping === 1 ? 'it' : 'them'}.`,
+      );
+    if (over.length > 0 && !plan.activation?.trial_seconds) {
+      const then = countsComputers(plan)
+        ? 'after 14 days, the newest computers stop'
+        : 'nobody is stopped, but nobody new gets a seat';
+      effects.push(`${counted(over.length)} will be over the limit: ${then}.`);
+    }
+  }
+  if (entitlements) {
+    const names = Object.keys({ ...plan.entitlements, ...entitlements }).filter(
+      (name) => plan.entitlements[name] !== entitlements[name],
+    );
+    const keeping = standing.filter((license) => names.some((name) => name in license.entitlements)).length;
+    if (keeping > 0)
+      effects.push(
+        `${counted(keeping)} will keep ${keeping === 1 ? 'its' : 'their'} own value of a changed entitlement.`,
+      );
+  }
+  if (entitlements || offline_start !== undefined || Object.keys(others).length > 0) {
+    effects.push(
+      ...(plan.activation
+        ? [`The computers of ${counted(standing.length)} get the other terms at their next check.`]
+        : planChangeEffects(plan.holder, change.holder ?? plan.holder, countAffected(all))),
+    );
+  }
+  return offline_start === undefined ? effects : [...effects, offlineStartEffect(offline_start)];
+}
 
 /** The effects of a license's new plan and seats, one sentence each. `seats` is null to use the plan's number. */
 export function licenseChangeEffects(

@@ -17,6 +17,10 @@ export function money(minorUnits: number, currency: string): string {
   return amount.toLocaleString('en', { style: 'currency', currency, minimumFractionDigits });
 }
 
+/** Amounts in several currencies. */
+export const sumText = (sums: { amount: number; currency: string }[]) =>
+  sums.map(({ amount, currency }) => money(amount, currency)).join(' + ') || '–';
+
 /** The billing period as it is written in addresses: `month`, `year`, `3-months`. */
 export const periodOf = ({ interval, interval_count }: Price) =>
   interval_count === 1 ? interval : `${interval_count}-${interval}s`;
@@ -112,5 +116,7 @@ export function seatsOf(offer: Sizes, wish = 1): number {
 /** Which updates a one-time purchase includes. */
 export function updatesText({ updates_days: days }: Pick<Offer, 'updates_days'>): string {
   if (!days) return 'all updates';
-  return `${days % 365 === 0 ? quantity(days / 365, 'year') : quantity(days, 'day')} of updates`;
+  // Whole years can have leap days.
+  const years = Math.floor(days / 365);
+  return `${years > 0 && days % 365 <= Math.ceil(years / 4) ? quantity(years, 'year') : quantity(days, 'day')} of updates`;
 }

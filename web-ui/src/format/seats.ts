@@ -15,4 +15,7 @@ export const seatCount = (seats: number, noun = 'seat') => `${seatNumber(seats)}
 export const countsComputers = ({ seat }: Pick<License, 'seat'>) => seat === 'activation';
 
 /** What a buyer calls one seat. */
-export const seatNoun = (of: Pick<License, 'seat'>) => (countsComputers(of) ? 'computer' : 'seat');
+export function seatNoun(of: Pick<License, 'seat'> & { kind?: string; license_kind?: string }): string {
+  if (countsComputers(of)) return 'computer';
+  return (of.license_kind ?? of.kind) === 'named' ? 'named seat' : 'seat';
+}

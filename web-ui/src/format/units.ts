@@ -5,6 +5,8 @@ export type Counts = { [name: string]: number };
 type Counted = number | { amount: number; counting?: string } | { unit: string; cost: number };
 
 function countedText([name, value]: [string, Counted]): string {
+  // The singular of a vendor's word is unknown.
+  if (value === 1 && name.endsWith('s')) return `1 × ${name}`;
   if (typeof value === 'number') return `${value.toLocaleString('en')} ${name}`;
   if ('cost' in value) return `${name} = ${countedText([value.unit, value.cost])}`;
   return `${countedText([name, value.amount])}${value.counting === 'largest' ? ' (largest use)' : ''}`;

@@ -8,7 +8,7 @@ import { useDraft } from '../drafts';
 import { followsStripe } from '../format/billing';
 import { entitlementsProblem, entitlementsText, parseEntitlements } from '../format/entitlements';
 import { licenseChangeEffects } from '../format/plan';
-import { seatNumber } from '../format/seats';
+import { countsComputers, seatNumber } from '../format/seats';
 import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { asksForLargeEntitlements, LargeEntitlements } from './LargeEntitlements';
@@ -49,13 +49,16 @@ export function EditLicenseForm({ license, onClose }: { license: License; onClos
   });
   const error = useFieldErrors(form, save.error, { plan: {}, seats: {}, entitlements: {} });
   const isLarge = asksForLargeEntitlements(save.error);
-  const own = plans.data?.items.filter(({ product }) => product === license.product.id) ?? [];
+  const own =
+    plans.data?.items.filter(
+      ({ id, product, archived }) => product === license.product.id && (!archived || id === base.plan.id),
+    ) ?? [];
   const plan = own.find(({ id }) => id === form.values.plan);
   const seats = form.values.seats === '' ? null : form.values.seats;
   const effects = plan ? licenseChangeEffects(base, plan, seats) : [];
   return (
     <FormDialog
-      title="Edit plan and seats"
+      title={`Edit plan and ${countsComputers(base) ? 'computers' : 'seats'}`}
       submit={isLarge ? 'Save anyway' : 'Save'}
       busy={save.isPending}
       error={error ?? plans.error}
@@ -76,7 +79,7 @@ export function EditLicenseForm({ license, onClose }: { license: License; onClos
         {...form.getInputProps('plan')}
       />
       <SeatsInput
-        label="Seats"
+        label={countsComputers(plan ?? base) ? 'Computers' : 'Seats'}
         description={`Leave empty to use the plan's number${plan ? ` (${seatNumber(plan.seats)})` : ''}.`}
         fallback={plan?.seats}
         {...form.getInputProps('seats')}

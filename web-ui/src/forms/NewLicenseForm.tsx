@@ -6,7 +6,7 @@ import { api, type Schemas } from '../api/client';
 import { type Customer, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
-import { seatNumber } from '../format/seats';
+import { countsComputers, seatNumber } from '../format/seats';
 import { DAY, endOfDay, toSeconds } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { FormDialog } from '../ui/FormDialog';
@@ -102,13 +102,13 @@ export function NewLicenseForm(props: {
         data={products.map((product) => ({
           group: product.name,
           items: (plans.data?.items ?? [])
-            .filter((plan) => plan.product === product.id)
+            .filter((plan) => plan.product === product.id && !plan.archived && !plan.trial_license)
             .map(({ id, name }) => ({ value: id, label: name })),
         }))}
         {...form.getInputProps('plan')}
       />
       <SeatsInput
-        label="Seats"
+        label={plan && countsComputers(plan) ? 'Computers' : 'Seats'}
         description={`Leave empty to use the plan's number${plan ? ` (${seatNumber(plan.seats)})` : ''}.`}
         fallback={plan?.seats}
         {...form.getInputProps('seats')}

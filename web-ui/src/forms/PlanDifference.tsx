@@ -3,14 +3,7 @@ import { Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import type { Schemas } from '../api/client';
 import { type Plan, queries } from '../api/queries';
-import {
-  activationChangeEffects,
-  countAffected,
-  offlineStartEffect,
-  planChangeEffects,
-  TERMS,
-  termText,
-} from '../format/plan';
+import { reviewOf, TERMS, termText } from '../format/plan';
 import { Callout } from '../ui/Callout';
 import { QueryResult } from '../ui/QueryResult';
 
@@ -44,16 +37,7 @@ export function PlanDifference({ plan, change }: { plan: Plan; change: Schemas['
         </tbody>
       </table>
       <Callout title="Who is affected">
-        <QueryResult query={affected}>
-          {(licenses) =>
-            (plan.activation
-              ? activationChangeEffects(countAffected(licenses))
-              : planChangeEffects(plan.holder, change.holder ?? plan.holder, countAffected(licenses))
-            )
-              .concat(change.offline_start === undefined ? [] : offlineStartEffect(change.offline_start))
-              .join(' ')
-          }
-        </QueryResult>
+        <QueryResult query={affected}>{(licenses) => reviewOf(plan, change, licenses).join(' ')}</QueryResult>
       </Callout>
     </Stack>
   );

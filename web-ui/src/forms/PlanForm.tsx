@@ -2,6 +2,7 @@
 
 import { Button, NumberInput, Select, SimpleGrid, Text, Textarea, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
+import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, body, type Schemas } from '../api/client';
 import type { Plan, Product } from '../api/queries';
@@ -31,6 +32,7 @@ const BASIC = ['name', 'code', 'seats', 'holder', 'entitlements', 'trial_days', 
 
 export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => void }) {
   const { plan } = props;
+  const navigate = useNavigate();
   const [isReviewing, setReviewing] = useState(false);
   const [isAdvanced, setAdvanced] = useState(plan !== undefined);
   const form = useForm<Values>({
@@ -70,7 +72,10 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
           });
     },
     successMessage: ({ name }) => (plan ? `${name} was saved.` : `${name} was created.`),
-    onDone: props.onClose,
+    onDone: ({ trial_key }) =>
+      trial_key && !plan
+        ? navigate({ to: '/products/$id/integrate', params: { id: props.product.id }, replace: true })
+        : props.onClose(),
   });
   const error = useFieldErrors(form, save.error, {
     name: {},
@@ -194,7 +199,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
       {form.values.is_forever && <ForeverWarning product={props.product.code} />}
       {kind === 'trial' && !plan && (
         <Text size="sm" c="dimmed">
-          Then create one license of this plan, and ship its key in your application.
+          The trial gets its key at once. You see it next, with the code for your application.
         </Text>
       )}
       {!isActivated && (

@@ -2,7 +2,7 @@
 import type { Schemas } from '../api/client';
 import type { Plan } from '../api/queries';
 
-export type ProductFile = Schemas['ProductFile'] & { trial_key?: string };
+export type ProductFile = Schemas['ProductFile'];
 
 export const fileName = ({ product }: ProductFile) => `${product}.usher.json`;
 

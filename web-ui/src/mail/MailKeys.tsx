@@ -21,7 +21,7 @@ function useCanMail() {
 }
 
 /** Offers to mail one key, if its customer has an address. */
-export function MailKey({ license, onMailed }: { license: string; onMailed: () => void }) {
+export function MailKey({ license, onMailed }: { license: string; onMailed?: () => void }) {
   const { data: mail } = useQuery({
     queryKey: ['key-mail', license],
     queryFn: async () => (await body(post([license], true))).items[0],

@@ -15,6 +15,7 @@ export const KINDS: { [kind in Schemas['MailKind']]: string } = {
   ending: 'License ends soon',
   ended: 'License ended',
   license_full: 'License often full',
+  seat_assigned: 'Seat assigned',
   invitation: 'Invitation',
   sign_up: 'Sign-up',
   account_exists: 'Sign-up with an account',

@@ -1,6 +1,8 @@
 // The signed-in person's password, two-factor authentication, user tokens and logins.
+
 import { Button, Group, PasswordInput, Stack, Text, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { queries } from '../api/queries';
@@ -8,6 +10,7 @@ import { useSave } from '../api/useSave';
 import { refreshAccount, signedOut, useAccount } from '../auth/login';
 import { dateTimeText } from '../format/time';
 import { OwnNameForm } from '../forms/OwnNameForm';
+import { useHoldings } from '../shell/usePages';
 import { CopyIcon } from '../ui/CopyIcon';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { FactList } from '../ui/FactList';
@@ -24,6 +27,7 @@ import { useDialog } from '../ui/useDialog';
 export function Page() {
   const account = useAccount();
   const { dialog, open, close } = useDialog<'name' | 'password' | 'on' | 'off'>();
+  const { licenses, isPrivate } = useHoldings();
   if (!account) return null;
   if (account.kind === 'token') {
     return (
@@ -66,7 +70,12 @@ export function Page() {
           }}
         />
       </Panel>
-      <UserTokens />
+      {(!account.customer || licenses.some(({ plan }) => plan.holder.includes('user'))) && <UserTokens />}
+      {isPrivate && (
+        <Text size="sm" c="dimmed">
+          Does someone else manage your licenses too? <Link to="/portal/team">Invite them</Link>.
+        </Text>
+      )}
       <Logins />
       {dialog === 'name' && <OwnNameForm name={account.name} onClose={close} />}
       {dialog === 'password' && <ChangePassword onClose={close} />}

@@ -8,10 +8,10 @@ import { RecordChanges } from '../activity/RecordChanges';
 import { UndoButton } from '../activity/UndoButton';
 import { type AuditFilter, queries, type Record, readNewestRecords } from '../api/queries';
 import { tokenName } from '../format/apiToken';
-import { recordReason, recordText, recordTone } from '../format/audit';
+import { recordCause, recordReason, recordText, recordTone } from '../format/audit';
 import { changesLine } from '../format/changes';
 import { sheetTime } from '../format/csv';
-import { quantity, reasonText } from '../format/refusal';
+import { quantity } from '../format/refusal';
 import { dateInputValue, endOfDay, startOfDay } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { ShortId } from '../ui/CopyIcon';
@@ -138,7 +138,7 @@ export function Page() {
                 <Status tone={recordTone(record)}>
                   <div>
                     {recordText(record)}
-                    {record.code && <span className="dim">: {reasonText(record.code)}</span>}
+                    {record.code && <span className="dim">: {recordCause(record)}</span>}
                     <RecordChanges record={record} />
                     <UndoButton record={record} />
                   </div>

@@ -6,7 +6,8 @@ import { Timeline } from '../activity/Timeline';
 import { type Customer, queries } from '../api/queries';
 import { refusals } from '../api/refusals';
 import { usePermissions } from '../auth/login';
-import { CustomerBilling } from '../billing/CustomerBilling';
+import { CustomerBilling, CustomerPayments } from '../billing/CustomerBilling';
+import { hasSessions } from '../format/kinds';
 import { quantity } from '../format/refusal';
 import { CustomerForm } from '../forms/CustomerForm';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
@@ -46,6 +47,7 @@ function Detail({ customer }: { customer: Customer }) {
   const { dialog, open, close } = useDialog<'edit' | 'license'>();
   const [key, setKey] = useState<string | null>(null);
   const mayChange = usePermissions().sell;
+  const listed = licenses.data?.pages.flatMap(({ items }) => items) ?? [];
   return (
     <PageLayout
       title={customer.name}
@@ -98,16 +100,19 @@ function Detail({ customer }: { customer: Customer }) {
           }
         />
       </Panel>
-      <CustomerBilling licenses={licenses.data?.pages.flatMap(({ items }) => items) ?? []} />
+      <CustomerBilling licenses={listed} />
+      <CustomerPayments customer={id} />
       <Persons customer={customer} />
-      <Panel title="Live seats" flush>
-        <LiveSeatTable
-          label={`Live seats of ${customer.name}`}
-          of="customer"
-          filter={{ customer: id }}
-          empty={<EmptyState title="No seats in use" />}
-        />
-      </Panel>
+      {(licenses.hasNextPage || listed.some(hasSessions)) && (
+        <Panel title="Live seats" flush>
+          <LiveSeatTable
+            label={`Live seats of ${customer.name}`}
+            of="customer"
+            filter={{ customer: id }}
+            empty={<EmptyState title="No seats in use" />}
+          />
+        </Panel>
+      )}
       <Refusals customer={customer} />
       <Timeline about={id} title="Activity" />
       {dialog === 'edit' && <CustomerForm customer={customer} onClose={close} />}

@@ -14,7 +14,7 @@ import { ImportButton } from '../ui/ImportButton';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
 import { SearchBox } from '../ui/SearchBox';
-import { SeatUsage } from '../ui/SeatUsage';
+import { Totals } from '../ui/SeatUsage';
 import { type Column, PagedTable, SortSelect } from '../ui/Table';
 import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
@@ -43,11 +43,10 @@ const columns: Column<Customer, Schemas['CustomerSort']>[] = [
   { label: 'E-mail', wide: true, wrap: true, cell: ({ email }) => email ?? null },
   { label: 'Licenses', align: 'right', sort: 'licenses', first: 'desc', cell: ({ holding }) => holding.licenses },
   {
-    label: 'Seats',
+    label: 'In use',
     sort: 'in_use',
     first: 'desc',
-    cell: ({ holding }) =>
-      holding.limit > 0 || holding.in_use > 0 ? <SeatUsage inUse={holding.in_use} limit={holding.limit} /> : null,
+    cell: ({ holding }) => <Totals totals={holding.totals} />,
   },
   { label: 'Created', sort: 'created', first: 'desc', cell: ({ created_at }) => <RelativeTime time={created_at} /> },
 ];

@@ -13,7 +13,7 @@ import { FactList } from '../ui/FactList';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { QueryResult, ResourcePage } from '../ui/QueryResult';
 
-const isTrial = ({ activation }: Plan) => Boolean(activation?.trial_seconds);
+const isTrial = ({ kind, archived }: Plan) => kind === 'trial' && !archived;
 
 /** What an application needs besides the example, if one of the plans asks for it. */
 const GUIDES: { fits: (plan: Plan) => unknown; page: string; title: string; text: string }[] = [
@@ -87,10 +87,11 @@ function Panels({ file, plans }: { file: ProductFile; plans: Plan[] }) {
             in it is secret.
           </Text>
           <FactList
-            wide={['Addresses']}
+            wide={['Addresses', 'Trial key']}
             facts={{
               Addresses: file.urls.join(', '),
               Product: <span className="mono">{file.product}</span>,
+              ...(file.trial_key && { 'Trial key': <span className="mono">{file.trial_key}</span> }),
               'Variables start with': <span className="mono">{file.variable_prefix}_USHER_</span>,
             }}
           />
@@ -100,10 +101,10 @@ function Panels({ file, plans }: { file: ProductFile; plans: Plan[] }) {
               {file.product} --app-url URL.
             </Alert>
           )}
-          {plans.some(isTrial) && (
+          {!file.trial_key && plans.some(isTrial) && (
             <TextInput
               label="Trial key"
-              description="Paste the key of your trial license. The application uses it until the user enters a key."
+              description="This trial is older than release 0.4.0, so usher cannot show its key: paste it. The application uses it until the user enters a key."
               value={typed}
               onChange={(event) => setTyped(event.currentTarget.value)}
               error={(checked.data || checked.isError) && !fits && 'This is not the key of a trial of this product.'}

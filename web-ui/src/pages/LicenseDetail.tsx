@@ -15,15 +15,17 @@ import { Computers } from '../computers/Computers';
 import { billingText } from '../format/billing';
 import { furtherDates, overdueText, waitingTerm } from '../format/license';
 import { quantity } from '../format/refusal';
-import { countsComputers } from '../format/seats';
+import { countsComputers, isUnlimited, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import { EditLicenseForm } from '../forms/EditLicenseForm';
 import { ExtendForm } from '../forms/ExtendForm';
+import { ExtendUpdatesForm } from '../forms/ExtendUpdatesForm';
 import { ExtraSeatsForm } from '../forms/ExtraSeatsForm';
 import { LicenseDatesForm } from '../forms/LicenseDatesForm';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
 import { MoveLicenseForm } from '../forms/MoveLicenseForm';
 import { RotateKeyForm } from '../forms/RotateKeyForm';
+import { TrialKey, useTrialKey } from '../integrate/TrialKey';
 import { PeakChart } from '../plots/PeakChart';
 import { AssignSeatForm } from '../seats/AssignSeatForm';
 import { BorrowedSeats, hasLoans } from '../seats/BorrowedSeats';
@@ -39,11 +41,22 @@ import { ReasonDialog } from '../ui/FormDialog';
 import { LicenseStatus } from '../ui/licenseColumns';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult, ResourcePage } from '../ui/QueryResult';
-import { SeatUsage } from '../ui/SeatUsage';
+import { countFact } from '../ui/SeatUsage';
 import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 
-type Dialog = 'change' | 'extra' | 'extend' | 'suspend' | 'revoke' | 'key' | 'assign' | 'dates' | 'move' | 'rule:new';
+type Dialog =
+  | 'change'
+  | 'extra'
+  | 'extend'
+  | 'updates'
+  | 'suspend'
+  | 'revoke'
+  | 'key'
+  | 'assign'
+  | 'dates'
+  | 'move'
+  | 'rule:new';
 
 const BACK = { to: '/licenses', name: 'Licenses' } as const;
 
@@ -63,6 +76,7 @@ function Shown({ license }: { license: License }) {
   const [key, setKey] = useState<string | null>(null);
   const isActivated = countsComputers(license);
   const overdue = overdueText(license);
+  const trialKey = useTrialKey(license);
   return (
     <PageLayout
       title={`${license.product.name} ${license.plan.name}`}
@@ -90,21 +104,23 @@ function Shown({ license }: { license: License }) {
           wide={['Ends', 'Subscription']}
           facts={{
             Status: <LicenseStatus status={license.status} overdue={license.overdue} />,
-            [isActivated ? 'Computers' : 'Seats in use']: (
-              <SeatUsage inUse={license.seats.in_use} limit={license.seats.limit} />
-            ),
+            ...countFact(license),
             ...(!isActivated && { 'Offline apps': license.seats.ghosts }),
             Starts: dateText(license.starts_at),
             Ends: license.expires_at ? <Until time={license.expires_at} /> : (waitingTerm(license) ?? 'never'),
             ...furtherDates(license),
             ...(billingText(license) && { Subscription: <LicenseEnd license={license} /> }),
             'Key ends with': <span className="mono">{license.key_hint}</span>,
-            'Number of seats from': license.seats.own == null ? 'the plan' : 'this license',
+            ...(!license.trial &&
+              !isUnlimited(license.seats.limit) && {
+                [`Number of ${seatNoun(license)}s from`]: license.seats.own == null ? 'the plan' : 'this license',
+              }),
             Id: <ShortId value={license.id} />,
           }}
         />
         <TemporaryTerms license={license} />
       </Panel>
+      {trialKey && <TrialKey product={license.product.id} value={trialKey} />}
       <BillingPanel license={license} />
       {Object.keys(license.entitlements).length > 0 && (
         <Panel title="Entitlements of this license">
@@ -136,13 +152,14 @@ function Shown({ license }: { license: License }) {
       {dialog === 'change' && <EditLicenseForm license={license} onClose={close} />}
       {dialog === 'extra' && <ExtraSeatsForm license={license} onClose={close} />}
       {dialog === 'extend' && <ExtendForm license={license} onClose={close} />}
+      {dialog === 'updates' && <ExtendUpdatesForm license={license} onClose={close} />}
       {dialog === 'dates' && <LicenseDatesForm license={license} onClose={close} />}
       {dialog === 'move' && <MoveLicenseForm license={license} onClose={close} />}
       {dialog === 'suspend' && <Suspend license={license} onClose={close} />}
       {dialog === 'revoke' && <Revoke license={license} onClose={close} />}
       {dialog === 'assign' && <AssignSeatForm license={license} onClose={close} />}
       {dialog === 'key' && <RotateKeyForm license={license} onClose={close} onDone={setKey} />}
-      <LicenseKeyDialog license={key} onClose={() => setKey(null)} />
+      <LicenseKeyDialog license={key === trialKey ? null : key} onClose={() => setKey(null)} />
     </PageLayout>
   );
 }
@@ -166,6 +183,8 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
     successMessage: () => 'The license is active again.',
   });
   if (license.status === 'revoked') return null;
+  const seats = countsComputers(license) ? 'computers' : 'seats';
+  const ends = !license.trial && Boolean(license.expires_at ?? license.term);
   if (!may.sell) {
     return may.support ? (
       <>
@@ -183,15 +202,28 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
   }
   return (
     <>
-      <Button variant="default" onClick={() => onOpen('change')}>
-        Plan and seats
-      </Button>
-      <Button variant="default" onClick={() => onOpen('extra')}>
-        Extra seats
-      </Button>
-      <Button variant="default" onClick={() => onOpen('extend')}>
-        Extend
-      </Button>
+      {!license.trial && (
+        <>
+          <Button variant="default" onClick={() => onOpen('change')}>
+            Plan and {seats}
+          </Button>
+          {!isUnlimited(license.seats.limit) && (
+            <Button variant="default" onClick={() => onOpen('extra')}>
+              Extra {seats}
+            </Button>
+          )}
+        </>
+      )}
+      {ends && (
+        <Button variant="default" onClick={() => onOpen('extend')}>
+          Extend
+        </Button>
+      )}
+      {license.updates_until && (
+        <Button variant="default" onClick={() => onOpen('updates')}>
+          Extend updates
+        </Button>
+      )}
       {license.status === 'suspended' ? (
         <Button loading={reinstate.isPending} onClick={() => reinstate.mutate(undefined)}>
           Reinstate
@@ -211,6 +243,12 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
           <Menu.Item data-autofocus onClick={() => onOpen('key')}>
             New key …
           </Menu.Item>
+          {license.trial && <Menu.Item onClick={() => onOpen('change')}>Room for computers …</Menu.Item>}
+          {!ends && (
+            <Menu.Item onClick={() => onOpen('extend')}>
+              {license.trial ? 'End of all trials' : 'Set an end'} …
+            </Menu.Item>
+          )}
           <Menu.Item onClick={() => onOpen('dates')}>Late period and updates …</Menu.Item>
           {!hasNamedSeats(license) && !countsComputers(license) && (
             <Menu.Item onClick={() => onOpen('assign')}>Prepare named seats …</Menu.Item>

@@ -3,24 +3,29 @@
 import { Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { queries, type Summary } from '../api/queries';
+import type { ReactNode } from 'react';
+import { type License, queries, type Summary } from '../api/queries';
 import { refusals } from '../api/refusals';
 import { LicenseEnd } from '../billing/LicenseEnd';
 import { clusterHealth } from '../format/cluster';
-import { reasonText } from '../format/refusal';
-import { seatNumber } from '../format/seats';
+import type { Kind } from '../format/kinds';
+import { dateText } from '../format/time';
+import { UTC } from '../format/timeZone';
 import { MailWarning } from '../mail/MailWarning';
+import { useSellsSessions } from '../shell/usePages';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
 import { refusalColumns } from '../ui/refusalColumns';
-import { SeatUsage, UsageBar } from '../ui/SeatUsage';
+import { Totals } from '../ui/SeatUsage';
 import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
 import { SuccessMetrics } from './cluster/SuccessMetrics';
 import { Checklist } from './overview/Checklist';
+import { InUse } from './overview/InUse';
 import { SalesSummary } from './overview/SalesSummary';
 
 const LATEST = 8;
+const CAUSES = 4;
 
 export function Page() {
   const summary = useQuery(queries.summary);
@@ -35,26 +40,55 @@ export function Page() {
               <ClusterCard />
             </div>
           ) : (
-            <>
-              <div className="cards five">
-                <SeatsCard summary={all} />
-                <PeaksCard summary={all} />
-                <EndingCard summary={all} />
-                <RefusalsCard summary={all} />
-                <ClusterCard />
-              </div>
-              <SalesSummary />
-              <div className="split">
-                <ByProduct summary={all} />
-                <Ending summary={all} />
-              </div>
-              <SuccessMetrics />
-              <Refusals />
-            </>
+            <Figures summary={all} />
           )
         }
       </QueryResult>
     </PageLayout>
+  );
+}
+
+function Figures({ summary }: Of) {
+  const { all, ending, updates_ending } = summary;
+  const sellsSessions = useSellsSessions();
+  const has = (kind: Kind) => all.totals?.some((total) => total.kind === kind);
+  const showsEnds = sellsSessions || ending.days_90 > 0;
+  const showsUpdates = updates_ending && (has('activation') || updates_ending.days_90 > 0);
+  return (
+    <>
+      <div className="cards five">
+        <InUse all={all} />
+        {has('floating') && <PeaksCard summary={summary} />}
+        {showsEnds && <EndingCard title="Licenses ending" ending={ending} isLinked />}
+        {showsUpdates && <EndingCard title="Updates ending" ending={updates_ending} />}
+        <RefusalsCard summary={summary} />
+        <ClusterCard />
+      </div>
+      <SalesSummary />
+      <div className="split">
+        <ByProduct summary={summary} />
+        <div className="stack">
+          {showsEnds && (
+            <Ending
+              title="Next to end"
+              none="No license ends"
+              next={ending.next}
+              end={(license) => <LicenseEnd license={license} />}
+            />
+          )}
+          {showsUpdates && (
+            <Ending
+              title="Updates that end next"
+              none="No updates end"
+              next={updates_ending.next}
+              end={({ updates_until }) => updates_until && dateText(updates_until, UTC)}
+            />
+          )}
+        </div>
+      </div>
+      {sellsSessions && <SuccessMetrics />}
+      <Refusals />
+    </>
   );
 }
 
@@ -63,24 +97,6 @@ interface Of {
 }
 
 const number = (count: number) => count.toLocaleString('en');
-
-function SeatsCard({ summary: { all } }: Of) {
-  return (
-    <Panel title="Seats in use">
-      <Link to="/seats" className="figure">
-        {number(all.in_use)} <small>of {seatNumber(all.limit)}</small>
-      </Link>
-      <div className="card-bar">
-        <UsageBar share={all.limit ? Math.min(1, all.in_use / all.limit) : 0} />
-      </div>
-      <Text size="xs" c="dimmed">
-        {all.ghosts === 0
-          ? 'No offline apps.'
-          : `${number(all.ghosts)} offline ${all.ghosts === 1 ? 'app is' : 'apps are'} still allowed to run.`}
-      </Text>
-    </Panel>
-  );
-}
 
 function PeaksCard({ summary: { all, counted_from } }: Of) {
   return (
@@ -106,23 +122,32 @@ function PeaksCard({ summary: { all, counted_from } }: Of) {
   );
 }
 
-function EndingCard({ summary: { ending } }: Of) {
+function EndingCard({ title, ending, isLinked }: { title: string; ending: Summary['ending']; isLinked?: boolean }) {
   const counts: [30 | 60 | 90, number][] = [
     [30, ending.days_30],
     [60, ending.days_60],
     [90, ending.days_90],
   ];
   return (
-    <Panel title="Licenses ending">
+    <Panel title={title}>
       <div className="trio">
-        {counts.map(([days, count]) => (
-          <Link key={days} to="/licenses" search={{ ends: days }}>
-            <div className="figure">{number(count)}</div>
-            <Text size="xs" c="dimmed" component="div">
-              in {days} days
-            </Text>
-          </Link>
-        ))}
+        {counts.map(([days, count]) => {
+          const figure = (
+            <>
+              <div className="figure">{number(count)}</div>
+              <Text size="xs" c="dimmed" component="div">
+                in {days} days
+              </Text>
+            </>
+          );
+          return isLinked ? (
+            <Link key={days} to="/licenses" search={{ ends: days }}>
+              {figure}
+            </Link>
+          ) : (
+            <div key={days}>{figure}</div>
+          );
+        })}
       </div>
     </Panel>
   );
@@ -139,9 +164,12 @@ function RefusalsCard({ summary: { refusals } }: Of) {
           'Nobody was refused.'
         ) : (
           <>
-            {Object.entries(refusals.by_reason).map(([reason, count]) => (
-              <div key={reason}>{`${number(count)} × ${reasonText(reason)}`}</div>
+            {refusals.most?.slice(0, CAUSES).map(({ title, attempts }) => (
+              <div key={title}>{`${number(attempts)} × ${title}`}</div>
             ))}
+            {refusals.total > (refusals.most ?? []).reduce((sum, { attempts }) => sum + attempts, 0) && (
+              <div>Of the latest attempts.</div>
+            )}
             {refusals.counted > 0 && <div>{`${number(refusals.counted)} more were only counted`}</div>}
             <div className="card-more">
               Repeated attempts count separately here.{' '}
@@ -181,9 +209,9 @@ function ClusterCard() {
 
 function ByProduct({ summary: { products } }: Of) {
   return (
-    <Panel title="Seats by product" flush>
+    <Panel title="By product" flush>
       <Table
-        label="Seats by product"
+        label="By product"
         rows={products}
         id={({ id }) => id}
         columns={[
@@ -208,23 +236,22 @@ function ByProduct({ summary: { products } }: Of) {
               </span>
             ),
           },
-          { label: 'Seats', cell: ({ in_use, limit }) => <SeatUsage inUse={in_use} limit={limit} /> },
-          { label: 'Peak today', align: 'right', wide: true, cell: ({ peak_today }) => number(peak_today) },
+          { label: 'In use', wrap: true, cell: ({ totals }) => <Totals totals={totals} /> },
         ]}
       />
     </Panel>
   );
 }
 
-function Ending({ summary: { ending } }: Of) {
+function Ending(props: { title: string; none: string; next: License[]; end: (license: License) => ReactNode }) {
   return (
-    <Panel title="Next to end" flush>
-      {ending.next.length === 0 ? (
-        <EmptyState title="No license ends in the next 90 days" />
+    <Panel title={props.title} flush>
+      {props.next.length === 0 ? (
+        <EmptyState title={`${props.none} in the next 90 days`} />
       ) : (
         <Table
-          label="Licenses that end next"
-          rows={ending.next}
+          label={props.title}
+          rows={props.next}
           id={({ id }) => id}
           columns={[
             {
@@ -237,7 +264,7 @@ function Ending({ summary: { ending } }: Of) {
               ),
             },
             { label: 'Customer', wrap: true, cell: ({ customer }) => customer.name },
-            { label: 'Ends', cell: (license) => <LicenseEnd license={license} /> },
+            { label: 'Ends', cell: props.end },
           ]}
         />
       )}

@@ -3,20 +3,17 @@ import { useQuery } from '@tanstack/react-query';
 import { Link, useParams } from '@tanstack/react-router';
 import { queries } from '../api/queries';
 import { usePermissions } from '../auth/login';
-import { OfferButton } from '../billing/OfferButton';
 import { OfferForm } from '../billing/OfferForm';
-import { entitlementsText } from '../format/entitlements';
-import { offlineText, PLAN_KINDS, planKind, reportsText } from '../format/plan';
-import { seatNumber } from '../format/seats';
 import { dateText } from '../format/time';
+import { ArchivePlanForm } from '../forms/ArchivePlanForm';
 import { PlanForm } from '../forms/PlanForm';
 import { ProductForm } from '../forms/ProductForm';
 import { ShortId } from '../ui/CopyIcon';
 import { FactList } from '../ui/FactList';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult, ResourcePage } from '../ui/QueryResult';
-import { Table } from '../ui/Table';
 import { useDialog } from '../ui/useDialog';
+import { PlanTable } from './product/PlanTable';
 
 const BACK = { to: '/products', name: 'Products' } as const;
 
@@ -24,9 +21,10 @@ export function Page() {
   const { id } = useParams({ from: '/products/$id' });
   const product = useQuery(queries.product(id));
   const plans = useQuery(queries.allPlans);
-  const { dialog, open, close } = useDialog<'edit' | 'plan' | `${'plan' | 'offer'}:${string}`>();
+  const { dialog, open, close } = useDialog<'edit' | 'plan' | `${'plan' | 'offer' | 'archive'}:${string}`>();
   const plan = plans.data?.items.find(({ id }) => dialog === `plan:${id}`);
   const offered = plans.data?.items.find(({ id }) => dialog === `offer:${id}`);
+  const archived = plans.data?.items.find(({ id }) => dialog === `archive:${id}`);
   const mayChange = usePermissions().sell;
   return (
     <ResourcePage kind="Product" back={BACK} query={product}>
@@ -81,74 +79,13 @@ export function Page() {
                     </EmptyState>
                   );
                 }
-                return (
-                  <Table
-                    label={`Plans of ${product.name}`}
-                    rows={own}
-                    id={({ id }) => id}
-                    columns={[
-                      {
-                        label: 'Plan',
-                        wrap: true,
-                        cell: (plan) => (
-                          <div>
-                            <b>{plan.name}</b>
-                            {plan.activation && <div className="dim small">{PLAN_KINDS[planKind(plan)].name}</div>}
-                          </div>
-                        ),
-                      },
-                      { label: 'Code', wrap: true, cell: ({ code }) => <span className="mono">{code}</span> },
-                      {
-                        label: 'Seats',
-                        align: 'right',
-                        cell: ({ seats, overage_max }) =>
-                          `${seatNumber(seats)}${overage_max ? ` + ${overage_max}` : ''}`,
-                      },
-                      {
-                        label: 'App reports',
-                        wrap: true,
-                        cell: reportsText,
-                      },
-                      {
-                        label: 'Offline',
-                        wrap: true,
-                        cell: offlineText,
-                      },
-                      {
-                        label: 'Entitlements',
-                        wrap: true,
-                        cell: ({ entitlements }) => entitlementsText(entitlements).split('\n').join(', ') || null,
-                      },
-                      {
-                        label: 'Offer',
-                        cell: (plan) =>
-                          planKind(plan) === 'trial' ? null : (
-                            <OfferButton plan={plan} onClick={() => open(`offer:${plan.id}`)} />
-                          ),
-                      },
-                      {
-                        label: '',
-                        align: 'right',
-                        cell: (plan) =>
-                          mayChange ? (
-                            <Button
-                              variant="default"
-                              size="compact-xs"
-                              aria-label={`Edit ${plan.name}`}
-                              onClick={() => open(`plan:${plan.id}`)}
-                            >
-                              Edit
-                            </Button>
-                          ) : null,
-                      },
-                    ]}
-                  />
-                );
+                return <PlanTable product={product} plans={own} onOpen={open} />;
               }}
             </QueryResult>
           </Panel>
           {dialog === 'edit' && <ProductForm product={product} onClose={close} />}
           {(dialog === 'plan' || plan) && <PlanForm product={product} plan={plan} onClose={close} />}
+          {archived && <ArchivePlanForm plan={archived} onClose={close} />}
           {offered && <OfferForm plan={offered.id} onClose={close} />}
         </PageLayout>
       )}

@@ -5,8 +5,8 @@ import { queries, type Session } from '../api/queries';
 import { type RefusalView, refusals } from '../api/refusals';
 import { usePermissions } from '../auth/login';
 import { Computers } from '../computers/Computers';
+import { refusalTitle } from '../format/refusal';
 import { countsComputers } from '../format/seats';
-import { refusalTitle } from '../format/sharedRefusal';
 import { dateTimeText, durationText } from '../format/time';
 import { AssignSeatToRefused } from '../seats/AssignSeat';
 import { EndSeatButton } from '../seats/EndSeatButton';
@@ -16,7 +16,7 @@ import { FactList } from '../ui/FactList';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, ResourcePage } from '../ui/QueryResult';
 import { DeviceName } from '../ui/Requester';
-import { SeatUsage } from '../ui/SeatUsage';
+import { LicenseCount, SeatUsage } from '../ui/SeatUsage';
 import { Table } from '../ui/Table';
 import { RelativeTime } from '../ui/Time';
 
@@ -40,6 +40,8 @@ function Shown({ refusal }: { refusal: RefusalView }) {
   const activated = terms.data && countsComputers(terms.data) ? terms.data : undefined;
   const now = refusal.unit ? refusal.unit_now : refusal.now;
   const isOwn = reason === 'holder_limit_reached';
+  const isNamed = reason === 'seat_not_assigned';
+  const taken = isNamed ? 'Assigned' : activated ? 'Activated' : 'In use';
   const freed = isOwn ? 'One of their sessions ends by' : 'A seat is free by';
   return (
     <PageLayout
@@ -66,14 +68,17 @@ function Shown({ refusal }: { refusal: RefusalView }) {
             When: dateTimeText(at),
             ...(tries > 1 && { 'First attempt': dateTimeText(first_at), Attempts: tries }),
             ...(refusal.limit != null && {
-              [isOwn ? 'Their sessions' : 'In use at that time']: (
+              [isOwn ? 'Their sessions' : `${taken} at that time`]: (
                 <SeatUsage inUse={refusal.in_use ?? 0} limit={refusal.limit} />
               ),
             }),
             ...(refusal.wanted &&
               refusal.unit !== 'seats' && { Needed: `${refusal.wanted.toLocaleString('en')} ${refusal.unit}` }),
             ...(refusal.kept && { 'Kept for others': refusal.kept }),
-            ...(now && { 'In use now': <SeatUsage inUse={now.in_use} limit={now.limit} /> }),
+            ...(isNamed || activated
+              ? terms.data && { [`${taken} now`]: <LicenseCount license={terms.data} /> }
+              : now && { 'In use now': <SeatUsage inUse={now.in_use} limit={now.limit} /> }),
+            ...(refusal.rule && { Rule: refusal.rule }),
             ...(refusal.free_by &&
               !activated &&
               refusal.limit !== 0 && { [freed]: `${dateTimeText(refusal.free_by)}, if no device reports before` }),

@@ -9,9 +9,11 @@ import { type License, queries } from '../api/queries';
 import { type Explanation, refusals } from '../api/refusals';
 import { useAccount, usePermissions } from '../auth/login';
 import { BuyMoreButton } from '../billing/BuyMoreButton';
+import { hasSessions, isFull } from '../format/kinds';
+import { refusalTitle } from '../format/refusal';
 import { countsComputers, seatNumber } from '../format/seats';
-import { explanationText } from '../format/sharedRefusal';
 import { dateTimeText, durationText } from '../format/time';
+import { countsText } from '../format/units';
 import { AssignSeatToRefused } from '../seats/AssignSeat';
 import { SignedOutLayout } from '../shell/SignedOutLayout';
 import { Callout } from '../ui/Callout';
@@ -22,22 +24,18 @@ import { Status } from '../ui/Status';
 
 export function Page() {
   const [secret] = useState(() => location.hash.slice(1));
+  const explained = useQuery({ ...refusals.explained(secret), enabled: secret !== '' });
   return (
-    <SignedOutLayout title="Why you got no seat">
+    <SignedOutLayout title="Why the application did not start">
       <div className="panel">
         {secret ? (
-          <Explained secret={secret} />
+          <QueryResult query={explained}>{(data) => <Shown explanation={data} />}</QueryResult>
         ) : (
           <EmptyState title="This link is incomplete">Copy the whole link, including the part after the #.</EmptyState>
         )}
       </div>
     </SignedOutLayout>
   );
-}
-
-function Explained({ secret }: { secret: string }) {
-  const explained = useQuery(refusals.explained(secret));
-  return <QueryResult query={explained}>{(data) => <Shown explanation={data} />}</QueryResult>;
 }
 
 function Shown({ explanation }: { explanation: Explanation }) {
@@ -53,6 +51,8 @@ function Shown({ explanation }: { explanation: Explanation }) {
   const free = unit_now ? unit_now.free - ((explanation.wanted ?? 1) - 1) : now.limit - now.in_use;
   const showsUse =
     Boolean(unit_now) || !['unit_limit_reached', 'rule_limit_reached', 'denied_by_rule'].includes(reason);
+  const { count, wanted, kept, rule, unit = 'seats' } = explanation;
+  const isHeld = count && (reason === 'seat_not_assigned' || !hasSessions(explanation));
   const wait = free_by ? (Date.parse(free_by) - Date.parse(server_time)) / 1000 : 0;
   const soonest = reason === 'holder_limit_reached' ? 'Your next session ends' : 'Next free seat';
   // Hide the waiting time if a seat is free already, or if the license has no seats at all.
@@ -61,7 +61,7 @@ function Shown({ explanation }: { explanation: Explanation }) {
     <div className="inside">
       {refusal && <ForVendor id={refusal} />}
       <p className="say">
-        <b>{explanationText(explanation)}</b>
+        <b>{refusalTitle(explanation)}.</b>
       </p>
       <div className="dim small">
         {product} {plan}, {dateTimeText(at)}
@@ -70,13 +70,21 @@ function Shown({ explanation }: { explanation: Explanation }) {
         <FactList
           wide={['Oldest session since', soonest]}
           facts={{
-            ...(showsUse && {
-              'In use now': (
-                <Status tone={free > 0 ? 'good' : 'warn'}>
-                  {now.in_use} of {seatNumber(now.limit)}
-                </Status>
-              ),
+            ...(reason !== 'denied_by_rule' && {
+              'At that time': `${explanation.in_use} of ${seatNumber(explanation.limit)}`,
             }),
+            ...(wanted && unit !== 'seats' && { Needed: countsText({ [unit ?? 'units']: wanted }) }),
+            ...(kept && { 'Kept for others': kept }),
+            ...(rule && { Rule: rule }),
+            ...(isHeld
+              ? { Now: <Status tone={isFull(count) ? 'warn' : 'good'}>{count.text}</Status> }
+              : showsUse && {
+                  'In use now': (
+                    <Status tone={free > 0 ? 'good' : 'warn'}>
+                      {now.in_use} of {seatNumber(now.limit)}
+                    </Status>
+                  ),
+                }),
             ...(oldest_since && { 'Oldest session since': dateTimeText(oldest_since) }),
             ...(waits && {
               [soonest]: `in ${durationText(Math.ceil(wait))} or earlier, unless its device reports again`,
@@ -99,7 +107,7 @@ function Shown({ explanation }: { explanation: Explanation }) {
           <Link to="/portal/licenses/$id" params={{ id: explanation.license }} className="vendor-link">
             Sign in
           </Link>{' '}
-          to see who is using the seats, add seats or renew it.
+          to see {hasSessions(explanation) ? 'who uses it' : 'its computers'}, add more or renew it.
         </p>
       )}
       {renewal_url && !own && (

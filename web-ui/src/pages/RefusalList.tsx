@@ -40,7 +40,7 @@ export function Page() {
       title="Refusals"
       about={
         <>
-          Users and devices that got no seat. Attempts within ten minutes count as one refusal.
+          Users and computers that could not start. Attempts within ten minutes count as one refusal.
           {listed.length > 0 &&
             ` ${query.hasNextPage ? 'Loaded so far' : 'Total'}: ${refusalCount(listed.length, tries)}.`}
         </>

@@ -1,7 +1,7 @@
 import { SegmentedControl, Select } from '@mantine/core';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { Link, useNavigate, useSearch } from '@tanstack/react-router';
-import { type ReactNode, useState } from 'react';
+import { useState } from 'react';
 import {
   type Curve,
   type FigureParameters,
@@ -19,8 +19,9 @@ import { api, body } from '../api/client';
 import type { License } from '../api/queries';
 import { ActivationsPlot } from '../computers/ActivationsPlot';
 import type { UsageFilters } from '../filters';
+import { kindOf } from '../format/kinds';
 import { quantity } from '../format/refusal';
-import { countsComputers } from '../format/seats';
+import { countsComputers, isUnlimited } from '../format/seats';
 import { dateText, dateTimeText, durationText } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { LicenseSelect } from '../forms/LicenseSelect';
@@ -28,11 +29,15 @@ import { CurvePlot } from '../plots/CurvePlot';
 import { HeatPlot } from '../plots/HeatPlot';
 import { PeaksPlot } from '../plots/PeaksPlot';
 import { WhatIfPlot } from '../plots/WhatIfPlot';
+import { FactList } from '../ui/FactList';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
+import { countFact } from '../ui/SeatUsage';
 import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
+import { Assignments } from '../usage/Assignments';
 import { Avoided } from '../usage/Avoided';
+import { type Figure, FigureCards } from '../usage/FigureCards';
 import { FigureHead } from '../usage/FigureHead';
 import { SharedFigures } from '../usage/SharedFigures';
 
@@ -83,7 +88,9 @@ function OfLicense({ license }: { license: License }) {
     navigate({ to: '/usage', search: { license: id, days, ...change }, replace: true });
   const asked = { from: startOfPeriod(days) };
   const isActivated = countsComputers(license);
-  const peaks = useQuery({ ...figureQuery<Peaks>(id, 'peaks', asked), enabled: !isActivated });
+  // With any number of seats, only the units can be scarce.
+  const isPool = kindOf(license) === 'units' && isUnlimited(license.seats.limit);
+  const peaks = useQuery({ ...figureQuery<Peaks>(id, 'peaks', asked), enabled: !isActivated && !isPool });
   return (
     <>
       <Panel
@@ -100,9 +107,16 @@ function OfLicense({ license }: { license: License }) {
       >
         {isActivated ? (
           <>
-            <FigureHead title="Computers per day" license={id} figure="activations" asked={asked} />
+            <FigureHead
+              title={license.trial ? 'Trials per day' : 'Computers per day'}
+              license={id}
+              figure="activations"
+              asked={asked}
+            />
             <ActivationsPlot license={id} days={days} />
           </>
+        ) : isPool ? (
+          <FactList facts={countFact(license)} wide={['In use']} />
         ) : (
           <>
             <FigureHead title="Peak usage per hour" license={id} figure="peaks" asked={asked} />
@@ -125,7 +139,16 @@ function OfLicense({ license }: { license: License }) {
           </>
         )}
       </Panel>
-      {!isActivated && (peaks.data || !peaks.error) && <Further of={license} asked={asked} />}
+      {isPool ? (
+        <>
+          <SharedFigures license={license} asked={asked} />
+          <Panel>
+            <InUse license={id} />
+          </Panel>
+        </>
+      ) : (
+        !isActivated && (peaks.data || !peaks.error) && <Further of={license} asked={asked} />
+      )}
     </>
   );
 }
@@ -143,9 +166,11 @@ function Missing({ peaks: { complete, from, kept_from }, asked }: { peaks: Peaks
 /** The other figures. They need the same history, so its error is shown only once, above. */
 function Further({ of, asked }: { of: License; asked: FigureParameters }) {
   const license = of.id;
+  const isNamed = of.plan.holder === 'named_user';
+  const canRunOut = !isNamed && !isUnlimited(of.seats.limit);
   return (
     <>
-      <IdleSeats license={license} asked={asked} />
+      {isNamed ? <Assignments license={of} from={asked.from} /> : <IdleSeats license={license} asked={asked} />}
       <SharedFigures license={of} asked={asked} />
       <div className="split" data-even>
         <Panel>
@@ -154,13 +179,17 @@ function Further({ of, asked }: { of: License; asked: FigureParameters }) {
         <Panel>
           <Durations license={license} asked={asked} />
         </Panel>
-        <Panel>
-          <MoreSeats license={license} asked={asked} />
-        </Panel>
-        <div className="stack">
+        {canRunOut && (
           <Panel>
-            <Outlook license={license} />
+            <MoreSeats license={license} asked={asked} />
           </Panel>
+        )}
+        <div className="stack">
+          {canRunOut && (
+            <Panel>
+              <Outlook license={license} />
+            </Panel>
+          )}
           <Panel>
             <InUse license={license} />
           </Panel>
@@ -181,24 +210,16 @@ function IdleSeats({ license, asked }: { license: string; asked: FigureParameter
         if (max == null || p95 == null || mean == null || idle_at_max == null || full_share == null) {
           return <EmptyState title="No data for this period">Choose a later one.</EmptyState>;
         }
-        const figures: [string, ReactNode, string][] = [
-          ['Highest', `${max} of ${capacity}`, 'seats in use at once'],
-          ['95% of the time', p95, `${p95 === 1 ? 'seat was' : 'seats were'} enough, ${idle_at_p95} idle`],
+        const isLimited = !isUnlimited(capacity);
+        const enough = `${p95 === 1 ? 'seat was' : 'seats were'} enough`;
+        const figures: Figure[] = [
+          ['Highest', isLimited ? `${max} of ${capacity}` : max, 'seats in use at once'],
+          ['95% of the time', p95, isLimited ? `${enough}, ${idle_at_p95} idle` : enough],
           ['On average', decimal.format(mean), 'seats in use'],
           ['Never needed', idle_at_max, `of ${quantity(capacity, 'seat')}`],
           ['All seats in use', percent.format(full_share), 'of the time'],
         ];
-        return (
-          <div className="cards narrow">
-            {figures.map(([name, value, unit]) => (
-              <Panel key={name}>
-                <div className="dim small">{name}</div>
-                <div className="figure">{value}</div>
-                <div className="dim small">{unit}</div>
-              </Panel>
-            ))}
-          </div>
-        );
+        return <FigureCards figures={figures.slice(0, isLimited ? undefined : 3)} />;
       }}
     </QueryResult>
   );

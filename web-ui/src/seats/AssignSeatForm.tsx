@@ -1,5 +1,5 @@
 // Assigns seats to one or several e-mail addresses.
-import { Autocomplete } from '@mantine/core';
+import { Autocomplete, Checkbox } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
@@ -22,6 +22,8 @@ export function AssignSeatForm(props: {
   const [text, setText] = useDraftValue(props.email ?? '');
   const [isMissing, setMissing] = useState(false);
   const [problem, setProblem] = useState<Problem | null>(null);
+  const [mails, setMails] = useState(true);
+  const isNamed = license.plan.holder === 'named_user' && Boolean(license.kind);
   const [asked] = useDebouncedValue(text, 200);
   const addresses = addressesIn(text);
   const isMany = addresses.length > 1;
@@ -42,7 +44,10 @@ export function AssignSeatForm(props: {
       items={items}
       name={(email) => email}
       send={(email, header) =>
-        api.POST('/api/v1/licenses/{id}/assign', { params: { path: { id: license.id }, header }, body: { email } })
+        api.POST('/api/v1/licenses/{id}/assign', {
+          params: { path: { id: license.id }, header },
+          body: { email, mail: (isNamed && mails) || undefined },
+        })
       }
       validate={() => {
         setMissing(items.length === 0);
@@ -80,6 +85,13 @@ export function AssignSeatForm(props: {
         onChange={setText}
         onPaste={(event) => pasteInOneLine(event, setText)}
       />
+      {isNamed && (
+        <Checkbox
+          label="Mail them how to start"
+          checked={mails}
+          onChange={(event) => setMails(event.currentTarget.checked)}
+        />
+      )}
     </BulkDialog>
   );
 }

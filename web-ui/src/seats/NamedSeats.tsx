@@ -44,6 +44,7 @@ function UsageStatus({ of: { sessions } }: { of: Assignment }) {
 /** Customers do not see which of the vendor's people or tokens assigned a seat. */
 function AssignedBy({ of: { assigned_by, assigned_by_name } }: { of: Assignment }) {
   const isMember = useAccount()?.customer !== undefined;
+  if (assigned_by === 'system') return 'the purchase';
   return assigned_by_name ?? (isMember ? 'the vendor' : <ShortId value={assigned_by} what="who assigned it" />);
 }
 

@@ -5,6 +5,7 @@ import { createSpotlight, Spotlight } from '@mantine/spotlight';
 import {
   IconBan,
   IconBuildingStore,
+  IconCreditCard,
   IconDeviceDesktop,
   IconLicense,
   IconPackage,
@@ -15,9 +16,10 @@ import { useQuery } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { type KeyboardEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { type Found, find } from '../api/find';
+import { computerName } from '../format/computers';
 import { licenseName } from '../format/license';
 import { ROLES } from '../format/person';
-import { refusalReason } from '../format/refusal';
+import { refusalTitle } from '../format/refusal';
 import { dateTimeText } from '../format/time';
 import { CONSOLE_PAGES } from './navigation';
 
@@ -41,9 +43,9 @@ function useHits(found: Found | undefined): Hit[] {
   const navigate = useNavigate();
   if (!found) return [];
   return [
-    ...found.refusals.map(({ id, reason, code, customer_name, at }) => ({
+    ...found.refusals.map(({ id, reason, title, customer_name, at }) => ({
       key: id,
-      name: `${refusalReason({ reason, code })}: ${customer_name}`,
+      name: `${refusalTitle({ reason, title })}: ${customer_name}`,
       about: `Refusal, ${dateTimeText(at)}`,
       icon: IconBan,
       open: () => navigate({ to: '/refusals/$id', params: { id } }),
@@ -78,6 +80,21 @@ function useHits(found: Found | undefined): Hit[] {
       about: `Live seat of ${licenseName({ customer, product, plan })}`,
       icon: IconDeviceDesktop,
       open: () => navigate({ to: '/seats', search: { search: client?.hostname ?? session } }),
+    })),
+    ...found.computers.map(({ id, name, license, customer_name, product, plan }) => ({
+      key: `${license} ${id}`,
+      name: computerName({ id, name }),
+      about: `Computer of ${customer_name}: ${product} ${plan}`,
+      icon: IconDeviceDesktop,
+      open: () => navigate({ to: '/licenses/$id', params: { id: license } }),
+    })),
+    ...found.sales.map(({ id, license_id, customer_id, customer_name }) => ({
+      key: id,
+      name: customer_name ?? customer_id,
+      about: id.startsWith('sub_') ? 'Subscription' : 'One-time payment',
+      icon: IconCreditCard,
+      open: () =>
+        navigate({ to: license_id ? '/licenses/$id' : '/customers/$id', params: { id: license_id ?? customer_id } }),
     })),
     ...found.products.map(({ id, name, code }) => ({
       key: id,
@@ -161,7 +178,7 @@ export function Search({ open, onClose }: { open: boolean; onClose: () => void }
       maxHeight={420}
     >
       <Spotlight.Search
-        placeholder="Paste a key, refusal link or address, or type a name …"
+        placeholder="Paste a key, an error or an invoice number, or type a name …"
         aria-label="Search"
         leftSection={<IconSearch size={16} aria-hidden />}
         onChange={() => {

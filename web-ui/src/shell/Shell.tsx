@@ -15,7 +15,6 @@ import { IconBook, IconMoon, IconSearch, IconSun } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { Link, Outlet, useLocation, useNavigate } from '@tanstack/react-router';
 import { lazy, Suspense, useCallback, useEffect, useRef, useState } from 'react';
-import { billing } from '../api/billing';
 import { Problem, UNREACHABLE } from '../api/client';
 import { queries } from '../api/queries';
 import { type Account, useZoneAtSignIn } from '../auth/login';
@@ -28,6 +27,7 @@ import { supportLink, useBranding } from './branding';
 import { Logo } from './Logo';
 import { CONSOLE_PAGES, type NavigationItem, PORTAL_PAGES } from './navigation';
 import { useFailedPayment } from './useFailedPayment';
+import { usePages } from './usePages';
 import { VendorLinks, VendorLogo } from './VendorBrand';
 
 const AccountMenu = lazy(() => import('./AccountMenu').then((module) => ({ default: module.AccountMenu })));
@@ -36,7 +36,7 @@ const Search = lazy(() => import('./Search').then((module) => ({ default: module
 
 export function Shell({ account }: { account: Account }) {
   const portal = account.customer !== undefined;
-  const places = usePages(account);
+  const places = usePages();
   const hasFailedPayment = useFailedPayment(account);
   const [open, { toggle, close }] = useDisclosure(false);
   const { pathname } = useLocation();
@@ -44,9 +44,10 @@ export function Shell({ account }: { account: Account }) {
   const site = (portal && vendor) || 'usher';
   useEffect(() => {
     close();
-    const place = places.findLast(({ to }) => (to === '/' ? pathname === '/' : pathname.startsWith(to)));
+    const all: readonly NavigationItem[] = portal ? PORTAL_PAGES : CONSOLE_PAGES;
+    const place = all.findLast(({ to }) => (to === '/' ? pathname === '/' : pathname.startsWith(to)));
     document.title = place ? `${place.name} · ${site}` : site;
-  }, [pathname, close, places, site]);
+  }, [pathname, close, portal, site]);
   // The search is loaded when it is first opened.
   const [searching, setSearching] = useState<'never' | 'open' | 'closed'>('never');
   const search = useCallback(() => setSearching('open'), []);
@@ -134,17 +135,6 @@ export function Shell({ account }: { account: Account }) {
       )}
     </AppShell>
   );
-}
-
-const WITHOUT_BILLING = PORTAL_PAGES.filter(({ to }) => to !== '/portal/billing');
-
-/** Team admins see Billing if they can buy something, or have done so. */
-function usePages({ customer, role }: Account): readonly NavigationItem[] {
-  const isAdmin = role === 'member-admin';
-  const offers = useQuery({ ...billing.offers, enabled: isAdmin }).data?.items.length;
-  const bought = useQuery({ ...billing.allSubscriptions, enabled: isAdmin && offers === 0 }).data?.items.length;
-  if (customer === undefined) return CONSOLE_PAGES;
-  return isAdmin && (offers || bought) ? PORTAL_PAGES : WITHOUT_BILLING;
 }
 
 /** The vendor's name and logo, shown to customers. */

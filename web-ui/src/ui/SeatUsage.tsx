@@ -1,21 +1,58 @@
-import { seatNumber } from '../format/seats';
+// How much of a limit is taken, as a bar and in words.
+import type { Schemas } from '../api/client';
+import type { License } from '../api/queries';
+import { type Count, countOf, KINDS, kindOf, shareOf } from '../format/kinds';
+import { isUnlimited, seatNumber } from '../format/seats';
 
-export function SeatUsage({ inUse, limit }: { inUse: number; limit: number }) {
-  const share = limit > 0 ? Math.min(1, inUse / limit) : inUse > 0 ? 1 : 0;
+export function Counted({ count, more }: { count: Count; more?: string }) {
+  const [used, ...rest] = count.text.split(' ');
   return (
     <span className="seats">
       <span>
-        {inUse.toLocaleString('en')} <span className="dim">of {seatNumber(limit)}</span>
+        {used} <span className="dim">{[rest.join(' '), more].filter(Boolean).join(', ')}</span>
       </span>
-      <UsageBar share={share} />
+      <CountBar count={count} />
     </span>
   );
 }
 
-export function UsageBar({ share }: { share: number }) {
+export function SeatUsage({ inUse: used, limit }: { inUse: number; limit: number }) {
+  const text = `${used.toLocaleString('en')} ${isUnlimited(limit) ? '(no limit)' : `of ${seatNumber(limit)}`}`;
+  return <Counted count={{ used, limit: isUnlimited(limit) ? null : limit, text }} />;
+}
+
+/** What is scarce in a license, and how many requests wait for it. */
+export function LicenseCount({ license }: { license: License }) {
+  return <Counted count={countOf(license)} more={license.waiting ? `${license.waiting} waiting` : undefined} />;
+}
+
+/** The same as one of a list of facts. */
+export const countFact = (license: License) => ({
+  [KINDS[kindOf(license)].counted]: <LicenseCount license={license} />,
+});
+
+/** How many sums of several licenses a cell shows. */
+const TOTALS_MAX = 6;
+
+export function Totals({ totals = [] }: { totals?: Schemas['Total'][] }) {
+  return (
+    <div className="totals">
+      {totals.slice(0, TOTALS_MAX).map((total) => (
+        <Counted key={`${total.kind} ${total.unit}`} count={total} />
+      ))}
+      {totals.length > TOTALS_MAX && <span className="dim">and {totals.length - TOTALS_MAX} more</span>}
+    </div>
+  );
+}
+
+/** Computers and named seats are bought to be taken, so their full bar is no warning. */
+export function CountBar({ count }: { count: Count }) {
+  const share = shareOf(count);
+  const warns = share >= 1 && !['computers', 'named seats'].includes(count.unit ?? '');
+  if (count.limit == null) return null;
   return (
     <span className="bar" aria-hidden>
-      <div data-full={share >= 1 || undefined} style={{ width: `${share * 100}%` }} />
+      <div data-full={warns || undefined} style={{ width: `${share * 100}%` }} />
     </span>
   );
 }

@@ -3,7 +3,7 @@ import { Button, Menu } from '@mantine/core';
 import { notifications } from '@mantine/notifications';
 import { IconDownload } from '@tabler/icons-react';
 import { useState } from 'react';
-import type { Peaks } from '../api/analytics';
+import type { ActivationDays, Peaks, UnitUsage } from '../api/analytics';
 import { api, body, Problem } from '../api/client';
 import { type Customer, type License, readAll } from '../api/queries';
 import { codeFor } from '../format/code';
@@ -16,6 +16,7 @@ import {
   monthBounds,
   monthName,
 } from '../format/invoice';
+import { countsComputers } from '../format/seats';
 import { dateText } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { download } from './download';
@@ -37,6 +38,19 @@ async function seatsWhileValid({ id, created_at }: License, query: { from: strin
   }
 }
 
+/** The peaks of what a license counts beside the seats of sessions. */
+async function ofKind(license: License, query: { from: string; to: string }): Promise<Partial<LicenseUsage>> {
+  const params = { path: { id: license.id }, query };
+  if (license.created_at >= query.to) return {};
+  if (countsComputers(license)) {
+    const { days } = (await body(api.GET('/api/v1/licenses/{id}/analytics/activations', { params }))) as ActivationDays;
+    return { computers: Math.max(0, ...days.map(({ in_use }) => in_use)) };
+  }
+  if (!license.units) return {};
+  const { items } = (await body(api.GET('/api/v1/licenses/{id}/analytics/units', { params }))) as UnitUsage;
+  return { units: Object.fromEntries(items.map(({ unit, peak }) => [unit, peak])) };
+}
+
 async function usageOf(customer: Customer, month: string) {
   const period = monthBounds(month);
   const deletedUntil = new Set<string>();
@@ -51,7 +65,12 @@ async function usageOf(customer: Customer, month: string) {
       if (page.kept_from && page.kept_from > period.from) deletedUntil.add(page.kept_from);
       return page;
     });
-    usage.push({ license, hours: hours.items, seats: await seatsWhileValid(license, period) });
+    usage.push({
+      license,
+      hours: hours.items,
+      seats: await seatsWhileValid(license, period),
+      ...(await ofKind(license, period)),
+    });
   }
   return { usage, missingUntil: [...deletedUntil].sort().at(-1) };
 }

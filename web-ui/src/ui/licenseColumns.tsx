@@ -6,7 +6,7 @@ import { LicenseEnd } from '../billing/LicenseEnd';
 import { type Columns, sheetDuration, sheetEnd, sheetStart } from '../format/csv';
 import { UTC } from '../format/timeZone';
 import type { Tone } from '../format/tone';
-import { SeatUsage } from './SeatUsage';
+import { LicenseCount } from './SeatUsage';
 import { Status } from './Status';
 import type { Column } from './Table';
 
@@ -47,10 +47,10 @@ const productLink: LicenseColumn = {
 const rest: LicenseColumn[] = [
   { label: 'Status', cell: ({ status, overdue }) => <LicenseStatus status={status} overdue={overdue} /> },
   {
-    label: 'Seats',
+    label: 'In use',
     sort: 'in_use',
     first: 'desc',
-    cell: ({ seats }) => <SeatUsage inUse={seats.in_use} limit={seats.limit} />,
+    cell: (license) => <LicenseCount license={license} />,
   },
   {
     label: 'Ends',

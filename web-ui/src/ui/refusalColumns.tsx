@@ -1,7 +1,7 @@
 // The columns of every list of refusals.
 import { Link } from '@tanstack/react-router';
 import type { Refusal } from '../api/refusals';
-import { refusalTitle } from '../format/sharedRefusal';
+import { refusalTitle } from '../format/refusal';
 import { Requester } from './Requester';
 import { Status } from './Status';
 import type { Column } from './Table';

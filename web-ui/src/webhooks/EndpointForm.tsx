@@ -18,6 +18,8 @@ const EVENTS: Schemas['WebhookEventType'][] = [
   'license.unit_limit_reached',
   'activation.created',
   'activation.ended',
+  'seat.assigned',
+  'seat.unassigned',
   'customer.created',
   'customer.updated',
   'subscription.created',

@@ -1,11 +1,12 @@
 // The plans of a product side by side; with a plan in the address, the order.
 
-import { Button, Group } from '@mantine/core';
+import { Button, Group, Text } from '@mantine/core';
 import { IconCheck } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { billing, type Offer } from '../../api/billing';
 import type { BuyChoice } from '../../filters';
+import { includedText } from '../../format/kinds';
 import {
   amountOf,
   choosePrice,
@@ -21,6 +22,8 @@ import {
 } from '../../format/price';
 import { quantity } from '../../format/refusal';
 import { countsComputers, seatCount, seatNoun } from '../../format/seats';
+import { durationText } from '../../format/time';
+import { countsText } from '../../format/units';
 import { Callout } from '../../ui/Callout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
 import { Choices } from './Choices';
@@ -62,6 +65,11 @@ export function Page() {
         <Callout tone="warn">The plan in this link is not for sale. These plans are available.</Callout>
       )}
       <Products offers={all} current={first.product_code} />
+      {first.trial_seconds && !choice.license && (
+        <Text ta="center" size="sm">
+          You can try {first.product_name} for {durationText(first.trial_seconds)} first: start it without a key.
+        </Text>
+      )}
       <Choices offers={offers} justify="center" />
       <div className="offers">
         {offers.map((offer) => (
@@ -129,7 +137,7 @@ function Cost({ offer, choice }: { offer: Offer; choice: BuyChoice }) {
         <p className="dim">
           {offer.kind === 'trial' ? `for ${quantity(offer.trial_days ?? 0, 'day')}` : 'with no time limit'}
         </p>
-        <p>{seatCount(seats, noun)}, no card needed</p>
+        <p>{includedText(seats, noun, offer.units)}, no card needed</p>
       </div>
     );
   }
@@ -139,7 +147,7 @@ function Cost({ offer, choice }: { offer: Offer; choice: BuyChoice }) {
         <div className="offer-price">{money(amountOf(price, seats / packOf(offer)), price.currency)}</div>
         <p className="dim">paid once, yours to keep</p>
         <p>
-          {seatCount(seats, noun)}, {updatesText(offer)}
+          {includedText(seats, noun, offer.units)}, {updatesText(offer)}
         </p>
       </div>
     );
@@ -158,6 +166,7 @@ function Cost({ offer, choice }: { offer: Offer; choice: BuyChoice }) {
       <p>
         {priceText(price, seats)} for {seats !== wish && `the ${seats > wish ? 'minimum' : 'maximum'} of `}
         {seatCount(seats, noun)}
+        {countsText(offer.units) && `, with ${countsText(offer.units)}`}
       </p>
     </div>
   );

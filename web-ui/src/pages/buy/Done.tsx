@@ -8,6 +8,7 @@ import { activationOf } from '../../api/activation';
 import { api, body, Problem } from '../../api/client';
 import { queries } from '../../api/queries';
 import { Computers } from '../../computers/Computers';
+import { includedText } from '../../format/kinds';
 import { countsComputers, seatCount, seatNoun } from '../../format/seats';
 import { dateText } from '../../format/time';
 import { UTC } from '../../format/timeZone';
@@ -97,13 +98,14 @@ function Added({ id, buys }: { id: string; buys: 'seats' | 'updates' }) {
 function Ready({ id, mailed, known }: { id: string; mailed?: boolean; known?: string | null }) {
   const query = useQuery(queries.license(id));
   const license = query.data;
-  const canShow = useQuery(activationOf(id)).data?.can_show_key;
+  const { can_show_key: canShow, admins = [] } = useQuery(activationOf(id)).data ?? {};
+  const to = license?.customer_email ?? (admins.length === 1 ? admins[0]?.email : "your team's first admin");
   return (
     <ShopLayout
       title="Your license is ready"
       about={
         license &&
-        `${license.product.name} ${license.plan.name} with ${seatCount(license.seats.limit, seatNoun(license))}`
+        `${license.product.name} ${license.plan.name} with ${includedText(license.seats.limit - license.seats.overage, seatNoun(license), license.units)}`
       }
       narrow
     >
@@ -112,8 +114,11 @@ function Ready({ id, mailed, known }: { id: string; mailed?: boolean; known?: st
           {canShow === false && 'Keep using the key that you already have.'}
           {canShow && (
             <>
-              {mailed && 'It was sent to your e-mail address too. '}Until you replace it, you can see it again under{' '}
-              <Link to="/portal/billing">Billing</Link>.
+              {mailed && license && `It was sent to ${to} too. `}Until you replace it, you can see it again on{' '}
+              <Link to="/portal/licenses/$id" params={{ id }}>
+                the page of your license
+              </Link>
+              .
             </>
           )}
         </Text>
@@ -135,11 +140,13 @@ function Ready({ id, mailed, known }: { id: string; mailed?: boolean; known?: st
           />
         </Panel>
       )}
-      <Group justify="center">
-        <Button component={Link} to="/portal/team" variant="default" size="sm">
-          Invite your team
-        </Button>
-      </Group>
+      {license && !countsComputers(license) && (
+        <Group justify="center">
+          <Button component={Link} to="/portal/team" variant="default" size="sm">
+            Invite your team
+          </Button>
+        </Group>
+      )}
     </ShopLayout>
   );
 }

@@ -12,6 +12,7 @@ import { type Account, signOut, useAccount } from '../../auth/login';
 import { AmountList } from '../../billing/AmountList';
 import { StripePortalButton } from '../../billing/StripePortalButton';
 import { useSoldLicenses } from '../../billing/useSoldLicenses';
+import { includedText } from '../../format/kinds';
 import {
   choosePrice,
   isPaid,
@@ -23,7 +24,7 @@ import {
   updatesText,
 } from '../../format/price';
 import { quantity } from '../../format/refusal';
-import { seatCount, seatNoun } from '../../format/seats';
+import { isUnlimited, seatCount, seatNoun } from '../../format/seats';
 import { useBranding } from '../../shell/branding';
 import { Callout } from '../../ui/Callout';
 import { ErrorMessage } from '../../ui/ErrorMessage';
@@ -49,7 +50,7 @@ export function Order({ offer }: { offer: Offer }) {
     : undefined;
   const seats = seatsOf(offer, choice.seats);
   const pack = packOf(offer);
-  const unit = pack === 1 ? 'each' : `for ${seatCount(pack, seatNoun(offer))}`;
+  const unit = isUnlimited(pack) ? '' : pack === 1 ? 'each' : `for ${seatCount(pack, seatNoun(offer))}`;
   return (
     <ShopLayout title={`${offer.product_name} ${offer.plan_name}`} about={offer.description} narrow>
       <div className="split">
@@ -70,7 +71,10 @@ export function Order({ offer }: { offer: Offer }) {
             />
             <AmountList
               lines={[
-                [seatCount(seats, seatNoun(offer)), price ? `${seatText(price, seats / pack)} ${unit}` : ''],
+                [
+                  includedText(seats, seatNoun(offer), offer.units),
+                  price ? `${seatText(price, seats / pack)} ${unit}` : '',
+                ],
                 ['Total', price ? priceText(price, seats / pack) : 'Free'],
               ]}
             />

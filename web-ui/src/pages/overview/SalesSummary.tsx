@@ -1,9 +1,12 @@
-// Revenue and failed payments, once something is sold.
-import { Text } from '@mantine/core';
+// Revenue, trials and failed payments, once there are any.
+
+import { Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
 import { billing, type Subscription } from '../../api/billing';
-import { money } from '../../format/price';
+import { RevenuePlot } from '../../billing/RevenuePlot';
+import { money, sumText } from '../../format/price';
 import { quantity } from '../../format/refusal';
 import { Panel } from '../../ui/PageLayout';
 import { Table } from '../../ui/Table';
@@ -17,35 +20,54 @@ export function SalesSummary() {
   // The server reads the whole history of sales for this.
   const figures = useQuery({ ...billing.figures, refetchInterval: 60_000 }).data;
   if (!figures) return null;
-  const { by_state, monthly_revenue, seats_sold, at_risk } = figures;
+  const { by_state, monthly_revenue, seats_sold, at_risk, one_time, trials } = figures;
   const failed = by_state.filter(hasFailed).reduce((sum, { subscriptions }) => sum + subscriptions, 0);
-  if (seats_sold === 0 && failed === 0) return null;
+  const [hasSubscriptions, hasOrders] = [seats_sold > 0 || failed > 0, one_time.revenue.length > 0];
+  if (!hasSubscriptions && !hasOrders && trials.started === 0) return null;
   const named = at_risk.filter(hasFailed).slice(0, NAMED);
   return (
     <div className="split">
       <Panel title="Sales">
-        <div className="pair">
-          <Link to="/sales">
-            <div className="figure">
-              {monthly_revenue.map(({ amount, currency }) => money(amount, currency)).join(' + ') || '–'}
+        <Stack gap="sm">
+          {hasOrders && (
+            <div className="pair">
+              <Figure about="one-time revenue in 30 days">{sumText(one_time.revenue_30_days)}</Figure>
+              <Figure about={one_time.orders_30_days === 1 ? 'order' : 'orders'}>{one_time.orders_30_days}</Figure>
             </div>
-            <Text size="xs" c="dimmed" component="div">
-              monthly revenue
-            </Text>
-          </Link>
-          <Link to="/sales">
-            <div className="figure">{failed.toLocaleString('en')}</div>
-            <Text size="xs" c="dimmed" component="div">
-              {failed === 1 ? 'failed payment' : 'failed payments'}
-            </Text>
-          </Link>
-        </div>
-        <Text size="xs" c="dimmed" mt={6}>
-          List prices of {quantity(seats_sold, 'seat')}, before discounts and taxes.
-        </Text>
+          )}
+          {hasSubscriptions && (
+            <div>
+              <div className="pair">
+                <Figure about="monthly revenue">{sumText(monthly_revenue)}</Figure>
+                <Figure about={failed === 1 ? 'failed payment' : 'failed payments'}>
+                  {failed.toLocaleString('en')}
+                </Figure>
+              </div>
+              <Text size="xs" c="dimmed" mt={6}>
+                List prices of {quantity(seats_sold, 'seat')}, before discounts and taxes.
+              </Text>
+            </div>
+          )}
+          {trials.started > 0 && (
+            <Figure about="trials converted">
+              {trials.converted.toLocaleString('en')} <small>of {trials.started.toLocaleString('en')}</small>
+            </Figure>
+          )}
+        </Stack>
       </Panel>
-      {named.length > 0 && <FailedPayments subscriptions={named} />}
+      {named.length > 0 ? <FailedPayments subscriptions={named} /> : <RevenuePlot months={one_time.months} />}
     </div>
+  );
+}
+
+function Figure({ about, children }: { about: string; children: ReactNode }) {
+  return (
+    <Link to="/sales" className="sales-figure">
+      <div className="figure">{children}</div>
+      <Text size="xs" c="dimmed" component="div">
+        {about}
+      </Text>
+    </Link>
   );
 }
 

@@ -35,7 +35,9 @@ export function useSteps({ all }: Summary, isSite: boolean): Step[] {
     {
       name: 'Take the first seat',
       why: 'Start the application with a license key.',
-      isDone: all.in_use + all.peak_today + all.peak_30_days > 0,
+      isDone:
+        all.in_use + all.peak_today + all.peak_30_days > 0 ||
+        all.totals?.some(({ kind, used }) => kind === 'trial' && used > 0),
       guide: isSite ? undefined : { title: 'Five lines of code', page: 'license-your-app' },
     },
     {

@@ -22,7 +22,7 @@ import { Computers } from '../../computers/Computers';
 import { billingText } from '../../format/billing';
 import { furtherDates, overdueText } from '../../format/license';
 import { attemptCount, quantity } from '../../format/refusal';
-import { countsComputers } from '../../format/seats';
+import { countsComputers, isUnlimited } from '../../format/seats';
 import { dateText } from '../../format/time';
 import { RotateKeyForm } from '../../forms/RotateKeyForm';
 import { PeakChart, refusedAttempts } from '../../plots/PeakChart';
@@ -32,14 +32,15 @@ import { hasNamedSeats, NamedSeats } from '../../seats/NamedSeats';
 import { OfflineApps } from '../../seats/OfflineApps';
 import { TemporaryTerms } from '../../seats/TemporaryTerms';
 import { Sharing } from '../../sharing/Sharing';
+import { useHoldings } from '../../shell/usePages';
 import { Callout } from '../../ui/Callout';
 import { ShortId } from '../../ui/CopyIcon';
 import { FactList } from '../../ui/FactList';
 import { LicenseStatus } from '../../ui/licenseColumns';
 import { PageLayout, Panel } from '../../ui/PageLayout';
-import { EmptyState, QueryResult, ResourcePage } from '../../ui/QueryResult';
+import { EmptyState, Loading, QueryResult, ResourcePage } from '../../ui/QueryResult';
 import { portalRefusalColumns } from '../../ui/refusalColumns';
-import { SeatUsage } from '../../ui/SeatUsage';
+import { countFact } from '../../ui/SeatUsage';
 import { PagedTable } from '../../ui/Table';
 import { useDialog } from '../../ui/useDialog';
 import { SharedFigures } from '../../usage/SharedFigures';
@@ -47,19 +48,23 @@ import { SharedFigures } from '../../usage/SharedFigures';
 const BACK = { to: '/portal', name: 'My licenses' } as const;
 
 export function Page() {
-  const { id } = useParams({ from: '/portal/licenses/$id' });
+  return <OneLicense id={useParams({ from: '/portal/licenses/$id' }).id} />;
+}
+
+export function OneLicense({ id }: { id: string }) {
+  const { isKnown } = useHoldings();
   const license = useQuery({ ...queries.license(id), refetchInterval: 4000 });
   return (
     <ResourcePage kind="License" back={BACK} query={license}>
-      {(license) => <Shown license={license} />}
+      {(license) => (isKnown ? <Shown license={license} /> : <Loading />)}
     </ResourcePage>
   );
 }
 
 const WHY: { [status in License['status']]?: string } = {
-  suspended: 'This license is suspended. Nobody can take a seat until the vendor reinstates it.',
+  suspended: 'This license is suspended. It cannot be used until the vendor reinstates it.',
   revoked: 'This license was revoked. It cannot be used any more.',
-  expired: 'This license has expired. Nobody can take a seat until it is renewed.',
+  expired: 'This license has expired. It cannot be used until it is renewed.',
   not_started: 'This license has not started yet.',
 };
 
@@ -74,10 +79,17 @@ function Shown({ license }: { license: License }) {
   const addsOnce = useQuery({ ...billing.ofLicense(license.id), enabled: isAdmin }).data?.can_add_seats;
   const overdue = overdueText(license);
   const isFull = license.status === 'active' && license.seats.in_use >= license.seats.limit;
+  const { isPrivate, licenses } = useHoldings();
+  const computers = isActivated && (
+    <Computers
+      license={license}
+      more={isAdmin && isFull && !license.trial && !addsOnce && <BuyMoreButton license={license} />}
+    />
+  );
   return (
     <PageLayout
       title={`${license.product.name} ${license.plan.name}`}
-      back={BACK}
+      back={isPrivate && licenses.length === 1 ? undefined : BACK}
       actions={
         mayRotate && (
           <>
@@ -113,19 +125,20 @@ function Shown({ license }: { license: License }) {
           <GetStarted license={license} />
         </Panel>
       )}
+      {isPrivate && computers}
       <Panel>
         <FactList
           wide={['Ends', 'Subscription']}
           facts={{
             Status: <LicenseStatus status={license.status} overdue={license.overdue} />,
-            [isActivated ? 'Computers' : 'Seats in use']: (
-              <SeatUsage inUse={license.seats.in_use} limit={license.seats.limit} />
-            ),
+            ...countFact(license),
             Starts: dateText(license.starts_at),
             [billingText(license) ? 'Subscription' : 'Ends']: <LicenseEnd license={license} />,
             ...furtherDates(license),
-            'Key ends with': <span className="mono">{license.key_hint}</span>,
-            Id: <ShortId value={license.id} />,
+            ...(!isPrivate && {
+              'Key ends with': <span className="mono">{license.key_hint}</span>,
+              Id: <ShortId value={license.id} />,
+            }),
             ...Object.fromEntries(
               Object.entries(license.entitlements).map(([name, value]) => [
                 name,
@@ -136,19 +149,18 @@ function Shown({ license }: { license: License }) {
         />
         <TemporaryTerms license={license} />
       </Panel>
-      {isAdmin && <SubscriptionPanel license={license} isBrief />}
+      {isAdmin && <SubscriptionPanel license={license} isBrief hasInvoices={isPrivate} />}
       {!isActivated && <Sharing license={license} />}
       {hasNamedSeats(license) && <NamedSeats license={license} />}
       {isActivated ? (
-        <>
-          <Computers
-            license={license}
-            more={isAdmin && isFull && !license.trial && !addsOnce && <BuyMoreButton license={license} />}
-          />
-          <Panel title="Last 30 days">
-            <ActivationsPlot license={license.id} days={30} />
-          </Panel>
-        </>
+        !isPrivate && (
+          <>
+            {computers}
+            <Panel title="Last 30 days">
+              <ActivationsPlot license={license.id} days={30} />
+            </Panel>
+          </>
+        )
       ) : (
         <>
           <Panel title="Live seats" flush actions={isAdmin && isFull && <BuyMoreButton license={license} />}>
@@ -165,11 +177,11 @@ function Shown({ license }: { license: License }) {
           </Panel>
           {hasLoans(license) && <BorrowedSeats license={license} />}
           {license.seats.ghosts > 0 && <OfflineApps license={license} />}
-          <Usage license={license} />
+          {!(license.units && isUnlimited(license.seats.limit)) && <Usage license={license} />}
           <SharedFigures license={license} asked={{ from: startOfPeriod(30) }} hidesChargeback={!isAdmin} />
         </>
       )}
-      {isAdmin && <Refused license={license} />}
+      {isAdmin && !isPrivate && <Refused license={license} />}
       {dialog === 'key' && <RotateKeyForm license={license} onClose={close} onDone={setKey} />}
       {key && <NewKeyDialog license={license} value={key} onClose={() => setKey(null)} />}
     </PageLayout>

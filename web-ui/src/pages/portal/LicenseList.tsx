@@ -9,18 +9,23 @@ import { useAccount } from '../../auth/login';
 import { FailedPaymentBanner } from '../../billing/FailedPaymentBanner';
 import { LicenseEnd } from '../../billing/LicenseEnd';
 import { billingText } from '../../format/billing';
+import { countOf, kindOf, shareOf } from '../../format/kinds';
 import { waitingTerm } from '../../format/license';
-import { countsComputers, isUnlimited, seatCount, seatNoun, seatNumber } from '../../format/seats';
 import { dateText } from '../../format/time';
 import { UTC } from '../../format/timeZone';
+import { useHoldings } from '../../shell/usePages';
 import { LicenseStatus } from '../../ui/licenseColumns';
 import { PageLayout, Panel } from '../../ui/PageLayout';
-import { EmptyState, QueryResult } from '../../ui/QueryResult';
-import { UsageBar } from '../../ui/SeatUsage';
+import { EmptyState, Loading, QueryResult } from '../../ui/QueryResult';
+import { CountBar } from '../../ui/SeatUsage';
 import { EndDate } from '../../ui/Time';
+import { OneLicense } from './LicenseDetail';
 
 export function Page() {
   const licenses = useQuery({ ...queries.allLicenses, refetchInterval: 5000 });
+  const { licenses: own, isKnown, isPrivate } = useHoldings();
+  if (!isKnown) return <Loading />;
+  if (isPrivate && own.length === 1 && own[0]) return <OneLicense id={own[0].id} />;
   return (
     <PageLayout title="My licenses" about={<CustomerName />}>
       <QueryResult query={licenses}>
@@ -64,22 +69,22 @@ function CustomerName() {
 
 /** Sorts active licenses first, the fullest at the top. */
 function byUse(one: License, other: License): number {
-  const rank = ({ status, seats }: License) => (status === 'active' ? 1 + seats.in_use / Math.max(1, seats.limit) : 0);
+  const rank = (license: License) => (license.status === 'active' ? 1 + shareOf(countOf(license)) : 0);
   return rank(other) - rank(one);
 }
 
 function stateOf(license: License): string {
-  const { plan, seats } = license;
-  if (isUnlimited(seats.limit)) return '';
-  const free = Math.max(0, seats.limit - seats.in_use);
-  if (free === 0) return `All ${seatNoun(license)}s are in use. `;
-  return plan.holder === 'named_user'
-    ? `${seats.assigned.toLocaleString('en')} of ${seats.limit.toLocaleString('en')} named seats assigned. `
-    : `${free.toLocaleString('en')} free. `;
+  const { used, limit } = countOf(license);
+  const waiting = license.waiting ? `${license.waiting} waiting. ` : '';
+  if (limit == null) return waiting;
+  if (used < limit) return `${(limit - used).toLocaleString('en')} free. ${waiting}`;
+  return `All are ${{ named: 'assigned', activation: 'activated', floating: 'in use', units: 'in use', trial: 'in use' }[kindOf(license)]}. ${waiting}`;
 }
 
 function Card({ license }: { license: License }) {
-  const { seats, status } = license;
+  const { status } = license;
+  const count = countOf(license);
+  const [used, ...rest] = count.text.split(' ');
   const billed = billingText(license);
   return (
     <section className="panel license-card" aria-label={`${license.product.name} ${license.plan.name}`}>
@@ -93,14 +98,10 @@ function Card({ license }: { license: License }) {
           <LicenseStatus status={status} overdue={license.overdue} />
         </div>
         <div className="figure">
-          {seats.in_use.toLocaleString('en')}{' '}
-          <small>
-            of{' '}
-            {countsComputers(license) ? seatCount(seats.limit, 'computer') : `${seatNumber(seats.limit)} seats in use`}
-          </small>
+          {used} <small>{rest.join(' ')}</small>
         </div>
         <div className="card-bar">
-          <UsageBar share={seats.limit ? Math.min(1, seats.in_use / seats.limit) : 0} />
+          <CountBar count={count} />
         </div>
         <Text size="xs" c="dimmed" component="div">
           {status === 'active' && stateOf(license)}

@@ -8,9 +8,10 @@ import { billing, type Subscription } from '../../api/billing';
 import type { Schemas } from '../../api/client';
 import { LastRefusal } from '../../billing/LastRefusal';
 import { payerColumn, paymentColumns } from '../../billing/Payments';
+import { RevenuePlot } from '../../billing/RevenuePlot';
 import { StripeLink } from '../../billing/StripeLink';
 import { STATES, SubscriptionStatus } from '../../billing/states';
-import { money, priceText } from '../../format/price';
+import { priceText, sumText } from '../../format/price';
 import { quantity } from '../../format/refusal';
 import { MailWarning } from '../../mail/MailWarning';
 import { Callout } from '../../ui/Callout';
@@ -48,6 +49,12 @@ const columns: Column<Subscription>[] = [
 
 export function Page() {
   const settings = useQuery(billing.settings).data;
+  const offered = useQuery(billing.offers).data?.items.map(({ kind }) => kind) ?? [];
+  // A vendor who has not chosen yet sees both ways to sell.
+  const sellsSubscriptions = ({ by_state, one_time }: Figures) =>
+    by_state.length > 0 ||
+    offered.some((kind) => kind === 'subscription' || kind === 'invoice') ||
+    (!offered.includes('one_time') && one_time.revenue.length === 0);
   return (
     <PageLayout
       title="Sales"
@@ -76,14 +83,14 @@ export function Page() {
       <QueryResult query={useQuery(billing.figures)}>
         {(figures) => (
           <>
-            <Totals {...figures} />
+            <Totals figures={figures} sellsSubscriptions={sellsSubscriptions(figures)} />
             {figures.at_risk.length > 0 && (
               <Panel title="Subscriptions at risk" flush>
                 <Table label="Subscriptions at risk" rows={figures.at_risk} id={({ id }) => id} columns={columns} />
               </Panel>
             )}
             <OneTimeSales {...figures} />
-            <Subscriptions by_state={figures.by_state} />
+            {sellsSubscriptions(figures) && <Subscriptions by_state={figures.by_state} />}
           </>
         )}
       </QueryResult>
@@ -115,9 +122,6 @@ function FirstSteps() {
   );
 }
 
-const sumText = (sums: Schemas['Money'][]) =>
-  sums.map(({ amount, currency }) => money(amount, currency)).join(' + ') || '–';
-
 function Total({ title, about, children }: { title: string; about: string; children: ReactNode }) {
   return (
     <Panel title={title}>
@@ -129,18 +133,39 @@ function Total({ title, about, children }: { title: string; about: string; child
   );
 }
 
-function Totals({ monthly_revenue, seats_sold, free_licenses, at_risk_total, trials }: Figures) {
+function Totals({ figures, sellsSubscriptions }: { figures: Figures; sellsSubscriptions: boolean }) {
+  const { monthly_revenue, seats_sold, free_licenses, at_risk_total, trials, one_time } = figures;
   return (
     <div className="cards narrow">
-      <Total title="Monthly revenue" about="List prices, before discounts and taxes.">
-        {sumText(monthly_revenue)}
-      </Total>
-      <Total title="Seats sold" about={`Plus ${quantity(free_licenses, 'free license')}.`}>
-        {seats_sold.toLocaleString('en')}
-      </Total>
-      <Total title="At risk" about="A payment failed, or the subscription ends within 30 days.">
-        {at_risk_total.toLocaleString('en')}
-      </Total>
+      {(one_time.revenue.length > 0 || !sellsSubscriptions) && (
+        <>
+          <Total
+            title="One-time revenue"
+            about={`${sumText(one_time.revenue_30_days)} in the last 30 days. With taxes.`}
+          >
+            {sumText(one_time.revenue)}
+          </Total>
+          <Total
+            title="Licenses paid once"
+            about={`${quantity(one_time.orders_30_days ?? 0, 'order')} in the last 30 days.`}
+          >
+            {one_time.licenses.toLocaleString('en')}
+          </Total>
+        </>
+      )}
+      {sellsSubscriptions && (
+        <>
+          <Total title="Monthly revenue" about="List prices, before discounts and taxes.">
+            {sumText(monthly_revenue)}
+          </Total>
+          <Total title="Seats sold" about={`Plus ${quantity(free_licenses, 'free license')}.`}>
+            {seats_sold.toLocaleString('en')}
+          </Total>
+          <Total title="At risk" about="A payment failed, or the subscription ends within 30 days.">
+            {at_risk_total.toLocaleString('en')}
+          </Total>
+        </>
+      )}
       <Total title="Trials converted" about={`${quantity(trials.running, 'trial')} still running.`}>
         {trials.converted.toLocaleString('en')} <small>of {trials.started.toLocaleString('en')}</small>
       </Total>
@@ -150,19 +175,12 @@ function Totals({ monthly_revenue, seats_sold, free_licenses, at_risk_total, tri
 
 /** Shown from the first one-time payment on. */
 function OneTimeSales({ one_time, payment_alerts }: Figures) {
-  const query = useInfiniteQuery({ ...billing.payments, refetchInterval: 10_000 });
+  const query = useInfiniteQuery({ ...billing.payments(), refetchInterval: 10_000 });
   if (!query.data?.pages[0]?.items.length) return null;
   const table = { id: ({ id }: { id: string }) => id, columns: [payerColumn, ...paymentColumns] };
   return (
     <>
-      <div className="cards narrow">
-        <Total title="One-time revenue" about={`${sumText(one_time.revenue_30_days)} in the last 30 days. With taxes.`}>
-          {sumText(one_time.revenue)}
-        </Total>
-        <Total title="Licenses paid once" about={`With ${quantity(one_time.seats, 'seat')}.`}>
-          {one_time.licenses.toLocaleString('en')}
-        </Total>
-      </div>
+      <RevenuePlot months={one_time.months} />
       {payment_alerts.length > 0 && (
         <Panel title="Payments that need attention" flush>
           <Table label="Payments that need attention" rows={payment_alerts} {...table} />

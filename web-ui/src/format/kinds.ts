@@ -1,0 +1,42 @@
+// The kinds of license. The server decides what a license counts; these are the words around that.
+import type { Schemas } from '../api/client';
+import type { License } from '../api/queries';
+import { isUnlimited, seatCount, seatNoun } from './seats';
+import { countsText } from './units';
+
+export type Kind = Schemas['LicenseKind'];
+export type Count = Pick<Schemas['Count'], 'used' | 'limit' | 'text'> & { unit?: string };
+
+/** The name of each kind, the label of what it counts, and whether its seats are held by sessions. */
+export const KINDS: { [kind in Kind]: { name: string; counted: string; hasSessions: boolean } } = {
+  floating: { name: 'Floating', counted: 'Seats in use', hasSessions: true },
+  named: { name: 'Per person', counted: 'Assigned', hasSessions: true },
+  activation: { name: 'Per computer', counted: 'Computers', hasSessions: false },
+  trial: { name: 'Trial', counted: 'Trials', hasSessions: false },
+  units: { name: 'Pool', counted: 'In use', hasSessions: true },
+};
+
+/** During an upgrade, a node of release 0.3.0 can answer. It names no kind and no count. */
+export const kindOf = ({ kind, seat }: { kind?: Kind; seat?: License['seat'] }): Kind =>
+  kind ?? (seat === 'activation' ? 'activation' : 'floating');
+
+export const countOf = (license: License): Count =>
+  license.count ?? {
+    used: license.seats.in_use,
+    limit: license.seats.limit,
+    text: `${license.seats.in_use} of ${seatCount(license.seats.limit, seatNoun(license))}`,
+  };
+
+export const hasSessions = (of: Parameters<typeof kindOf>[0]) => KINDS[kindOf(of)].hasSessions;
+
+/** The part of the limit that is taken, from 0 to 1. */
+export const shareOf = ({ used, limit }: Pick<Count, 'used' | 'limit'>) =>
+  limit == null || used === 0 ? 0 : Math.min(1, used / limit);
+
+export const isFull = ({ used, limit }: Count) => limit != null && used >= limit;
+
+/** What a buyer gets, such as "3 computers" or "64 cores, 10 seats". */
+export function includedText(seats: number, noun: string, units: Parameters<typeof countsText>[0]): string {
+  const amounts = countsText(units);
+  return [amounts, amounts && isUnlimited(seats) ? '' : seatCount(seats, noun)].filter(Boolean).join(', ');
+}

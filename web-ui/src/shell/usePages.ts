@@ -1,0 +1,48 @@
+// The pages that an account has use for.
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { useMemo } from 'react';
+import { billing } from '../api/billing';
+import { queries } from '../api/queries';
+import { useAccount } from '../auth/login';
+import { hasSessions } from '../format/kinds';
+import { CONSOLE_PAGES, type NavigationItem, PORTAL_PAGES } from './navigation';
+
+/** For staff: false if there are plans, and all of them count computers. */
+export function useSellsSessions(): boolean {
+  const enabled = useAccount()?.customer === undefined;
+  const plans = useQuery({ ...queries.allPlans, enabled, staleTime: 10_000 }).data?.items ?? [];
+  return plans.length === 0 || plans.some(hasSessions);
+}
+
+/** What the signed-in customer has. A private buyer is alone, and has only licenses for computers. */
+export function useHoldings() {
+  const { customer, role } = useAccount() ?? {};
+  const licenses = useQuery({ ...queries.allLicenses, enabled: customer !== undefined });
+  const all = (customer && licenses.data?.items) || [];
+  const mayBePrivate = role === 'member-admin' && all.length > 0 && !all.some(hasSessions);
+  const team = useInfiniteQuery({ ...queries.persons(), enabled: mayBePrivate });
+  return {
+    licenses: all,
+    isKnown: !licenses.isLoading && !team.isLoading,
+    isPrivate: mayBePrivate && team.data?.pages[0]?.items.length === 1,
+  };
+}
+
+export function usePages(): readonly NavigationItem[] {
+  const { customer, role } = useAccount() ?? {};
+  const isAdmin = role === 'member-admin';
+  const offers = useQuery({ ...billing.offers, enabled: isAdmin }).data?.items.length;
+  const bought = useQuery({ ...billing.allSubscriptions, enabled: isAdmin && offers === 0 }).data?.items.length;
+  const { licenses, isKnown, isPrivate } = useHoldings();
+  const isTeam = isKnown && !isPrivate;
+  const isShown: { [to in NavigationItem['to']]?: boolean } = {
+    '/seats': useSellsSessions(),
+    '/portal/seats': licenses.some(hasSessions),
+    '/portal/billing': isAdmin && Boolean(offers || bought) && (isTeam || licenses.some(({ billing }) => billing)),
+    '/portal/team': isTeam,
+    '/portal/messages': isTeam,
+  };
+  const all: readonly NavigationItem[] = customer === undefined ? CONSOLE_PAGES : PORTAL_PAGES;
+  const hidden = all.flatMap(({ to }) => (isShown[to] === false ? to : [])).join();
+  return useMemo(() => all.filter(({ to }) => !hidden.split(',').includes(to)), [all, hidden]);
+}
