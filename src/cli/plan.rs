@@ -186,7 +186,7 @@ const KIND: Kind = Kind {
         ("id", |item| cell(item, "/id")),
         ("kind", kind),
         ("seats", |item| Cell::new(seats(item))),
-        ("overage", |item| unless_trial(item, cell(item, "/overage_max"))),
+        ("overage", |item| cell(item, "/overage_max")),
         ("units", unit_flags::units),
         ("counted features", unit_flags::features),
         ("default use", unit_flags::default_use_of),

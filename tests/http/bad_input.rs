@@ -132,7 +132,7 @@ impl Fixture {
             "NewPlan" => with_terms(json!({"product": "coditect", "code": "new", "name": "New"})),
             "PlanChange" => with_terms(json!({
                 "if_version": 1, "name": "New", "set_entitlements": {"cpu": true}, "remove_entitlements": ["gpu"],
-                "confirm_large_entitlements": true,
+                "confirm_large_entitlements": true, "archived": false,
             })),
             "NewCustomer" => json!({"name": "New", "email": "a@b.example", "reference": "new"}),
             "CustomerChange" => json!({"if_version": 1, "name": "New", "email": "a@b.example", "reference": "new"}),

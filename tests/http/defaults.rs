@@ -159,6 +159,8 @@ async fn an_order_needs_no_sort_and_a_cursor_of_another_order_is_refused() {
         let mut expected = lines(&get("").await.expect(200)["items"], &[id]);
         expected.reverse();
         let first = get("order=desc&limit=1").await.expect(200);
+        let ascending = text(&get("limit=1").await.expect(200)["next_cursor"]);
+        get(&format!("order=desc&cursor={ascending}")).await.expect(400);
         let rest = get(&format!("order=desc&cursor={}", text(&first["next_cursor"]))).await;
         let pages = [first, rest.expect(200)].map(|page| lines(&page["items"], &[id]));
         assert_eq!(pages.concat(), expected, "{path}");

@@ -38,7 +38,7 @@ async fn rows_become_the_licenses_that_were_bought() {
             "times the plan's",
         ),
         (
-            "Email,Item Name,Key\na@a.example,Studio,KEY-0001-A\nb@a.example,Free wallpaper,",
+            "Email,Item Name,Key,Variants\na@a.example,Studio,KEY-0001-A,\nb@a.example,Free wallpaper,,(Pro)",
             &["a@a.example | coditect:home | null"],
             "Free wallpaper",
         ),
@@ -46,6 +46,11 @@ async fn rows_become_the_licenses_that_were_bought() {
             "Email,Plan,Qty\na@a.example,pro,25",
             &["a@a.example | coditect:pro | 25"],
             "read as the number of seats",
+        ),
+        (
+            "Email,test_mode\na@a.example,true",
+            &["a@a.example | coditect:home | null"],
+            "may not be paid",
         ),
         (&gift, &["b@a.example | coditect:home | null"], "gift"),
         (
@@ -60,7 +65,7 @@ async fn rows_become_the_licenses_that_were_bought() {
         ),
         (charges, &["a@a.example | coditect:home | null"], "latest"),
         (
-            "Email,Status,Computers\na@a.example,granted,2\nb@a.example,pending,4",
+            "Email,Status,Computers,Key\na@a.example,granted,'2,\nb@a.example,pending,4,KEY-0001-A",
             &["a@a.example | coditect:home | 2", "b@a.example | coditect:home | 4"],
             "",
         ),
@@ -85,6 +90,15 @@ async fn rows_become_the_licenses_that_were_bought() {
 async fn a_cell_with_two_meanings_is_refused() {
     let server = with_home().await;
     for (table, expected) in [
+        (
+            "Email,Plan,Key\na@a.example,home,KKKK_1111 / PRO-KKKK-1111",
+            "several keys",
+        ),
+        (
+            "Email,Plan,Key\na@a.example,home,\"ABCDEF123456\nABCDEF654321\"",
+            "several keys",
+        ),
+        ("Email,Plan,Status\na@a.example,home,pending", "pending is unknown"),
         (
             "Email,Plan,Key\na@a.example,home,\"KKKK-1111-2222\nKKKK-1111-3333\"",
             "several keys",

@@ -13,6 +13,13 @@ from .vendor import Vendor, acquire, seconds
 YEAR = 365 * DAY
 
 
+def next_year(time: float) -> float:
+    """The same date a year later; after 29 February, the 28th."""
+    start = datetime.fromtimestamp(time, UTC)
+    day = 28 if (start.month, start.day) == (2, 29) else start.day
+    return time + (start.replace(year=start.year + 1, day=day) - start).days * DAY
+
+
 class Shop:
     """Three computers for 49.00 with a year of updates, and one buyer."""
 
@@ -58,7 +65,7 @@ def test_a_license_gets_seats_and_updates_and_loses_what_is_returned(vendor: Ven
     assert usher.must("POST", "/billing/test")["ok"]
     bought = shop.buy()
     license = bought["license_id"]
-    assert shop.terms(license) == ("active", 3, now + YEAR)
+    assert shop.terms(license) == ("active", 3, next_year(now))
     assert [acquire(usher, bought["key"]) for _ in range(4)] == [*["granted"] * 3, "SEAT_LIMIT_REACHED"]
 
     assert "multiple of 3 from 3 to 6" in str(shop.order(buys="seats", license_id=license, seats=4).body)
@@ -66,7 +73,7 @@ def test_a_license_gets_seats_and_updates_and_loses_what_is_returned(vendor: Ven
     usher.must("PATCH", f"/licenses/{license}", {"seats": 4})
     seats, updates = shop.buy(buys="seats", license_id=license), shop.buy(buys="updates", license_id=license)
     assert (updates["buys"], updates["key"]) == ("updates", bought["key"])
-    assert shop.terms(license) == ("active", 7, now + 2 * YEAR)
+    assert shop.terms(license) == ("active", 7, next_year(next_year(now)))
     invoices = shop.buyer.must("GET", f"/licenses/{license}/billing/invoices")["items"]
     assert [invoice["total"] for invoice in invoices] == [3 * 1900, 4900, 4900]
     billing = shop.buyer.must("GET", f"/licenses/{license}/billing")
@@ -79,10 +86,12 @@ def test_a_license_gets_seats_and_updates_and_loses_what_is_returned(vendor: Ven
 
     shop.refund(bought, amount=900)
     stripe.close_dispute(stripe.open_dispute(updates["charge"]), won=False)
-    assert shop.terms(license) == ("active", 7, now + YEAR)
+    assert shop.terms(license) == ("active", 7, next_year(now))
     figures = usher.must("GET", "/billing/figures")
     revenue = [{"currency": "usd", "amount": 4000 + 4900}]
-    assert figures["one_time"] == {"licenses": 1, "seats": 6, "revenue": revenue, "revenue_30_days": revenue}
+    assert figures["one_time"].pop("months")[-1]["revenue"] == revenue
+    expected = {"licenses": 1, "seats": 6, "revenue": revenue, "revenue_30_days": revenue, "orders_30_days": 2}
+    assert figures["one_time"] == expected
     assert [each["id"] for each in figures["payment_alerts"]] == [updates["id"]]
 
     shop.refund(seats)
@@ -122,7 +131,7 @@ def test_one_key_passes_between_subscriptions_and_purchases(vendor: Vendor, stri
     gift = stripe.store.now + 2 * YEAR
     vendor.usher.must("PATCH", f"/licenses/{license}", {"updates_until": f"{datetime.fromtimestamp(gift, UTC):%FT%TZ}"})
     shop.buy(buys="updates", license_id=license)
-    assert shop.terms(license) == ("active", 3, gift + YEAR)
+    assert shop.terms(license) == ("active", 3, next_year(gift))
 
     shop.refund(bought)
     assert shop.terms(license)[0] == "expired"
@@ -181,7 +190,7 @@ def test_a_restore_gives_the_same_key_seats_and_updates(binary: Path, tmp_path: 
         del stripe.store.objects[event["id"]]
     with restored(binary, usher, stripe, "new", f"--now={datetime.now(UTC):%FT%TZ}") as vendor.usher:
         until(lambda: len(vendor.usher.must("GET", "/billing/payments")["items"]) == 4, "the comparison")
-        assert shop.terms(bought["license_id"]) == ("active", 6, stripe.store.now + 2 * YEAR)
+        assert shop.terms(bought["license_id"]) == ("active", 6, next_year(next_year(stripe.store.now)))
         assert acquire(vendor.usher, bought["key"]) == "granted"
 
 
@@ -190,6 +199,6 @@ def test_a_refund_takes_away_no_updates_that_a_person_has_given(vendor: Vendor) 
     license = shop.buy()["license_id"]
     given = vendor.usher.must("PATCH", f"/licenses/{license}", {"updates_until": "2040-01-01"})["updates_until"]
     renewal = shop.buy(buys="updates", license_id=license)
-    assert shop.terms(license)[2] == seconds(given) + YEAR
+    assert shop.terms(license)[2] == next_year(seconds(given))
     shop.refund(renewal)
     assert shop.terms(license)[2] == seconds(given)

@@ -169,3 +169,14 @@ def test_a_cancellation_is_applied_without_the_permission_to_read_credits(vendor
     sale.at_stripe("DELETE")
     until(lambda: sale.seen()["state"] == "ended")
     assert "cannot read invoiceitems" in vendor.usher.must("POST", "/billing/test")["checks"][0]["detail"]
+
+
+def test_a_license_of_an_archived_plan_is_bought_again_but_no_new_one(vendor: Vendor) -> None:
+    admin = vendor.admin()
+    sale = vendor.buy(admin)
+    vendor.stripe.call("POST", "/v1/refunds", {"charge": vendor.stripe.last_charge(sale.subscription)})
+    until(lambda: vendor.usher.must("GET", f"/licenses/{sale.license}/billing")["can_buy"], "the end")
+    vendor.usher.must("PATCH", f"/plans/{vendor.pro}", {"archived": True})
+    order = {"plan_id": vendor.pro, "price": vendor.monthly, "seats": 3}
+    assert admin.call("POST", "/billing/purchases", order).body["errors"][0]["field"] == "plan_id"
+    assert vendor.buy(admin, license_id=sale.license).license == sale.license

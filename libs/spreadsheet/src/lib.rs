@@ -21,7 +21,7 @@ pub use dates::{DateFault, DateOrder, DateOrders, Written};
 pub use encoding::{Encoding, UnknownEncoding};
 pub use fault::Fault;
 pub use formula::guarded;
-pub use numbers::{NOT_CALCULATED, Numbers, is_error, is_rounded};
+pub use numbers::{NOT_CALCULATED, Numbers, PARTLY_STRUCK, is_error, is_rounded};
 pub use row::Row;
 pub use table::{BYTES_MAX, Options, Table, letters, read};
 pub use write::write;

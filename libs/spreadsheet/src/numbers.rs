@@ -41,6 +41,9 @@ pub fn is_rounded(text: &str) -> bool {
 /// Stands for the result of a formula that the workbook does not store. It counts as an error.
 pub const NOT_CALCULATED: &str = "#NOT-CALCULATED!";
 
+/// Stands for a text of which a part is struck through, such as an old number before a new one. It counts as an error.
+pub const PARTLY_STRUCK: &str = "#PARTLY-STRUCK!";
+
 /// Whether a value is the error of a formula, or the `###` of a narrow column.
 pub fn is_error(text: &str) -> bool {
     if let Some(code) = text.strip_prefix("Err:").or_else(|| text.strip_prefix("Fehler:")) {

@@ -36,6 +36,8 @@ pub struct Table {
     pub sheet: Option<String>,
     /// The columns that it does not show.
     pub hidden_columns: BTreeSet<usize>,
+    /// Whether conditional formats can strike values through. They are not evaluated.
+    pub strikes_by_rule: bool,
 }
 
 /// Reads a table. Its headings are the row with the most values for which `is_heading` holds.
@@ -55,6 +57,7 @@ pub fn read(bytes: &[u8], options: Options<'_>, is_heading: &dyn Fn(&str) -> boo
         let (sheets, sheet, rows, mut shown) = workbook::read(bytes, options.sheet, is_heading)?;
         (table.sheets, table.sheet, table.rows) = (sheets, Some(sheet), rows);
         table.hidden_columns = std::mem::take(&mut shown.hidden_columns);
+        table.strikes_by_rule = shown.strikes_by_rule;
         layout = Some(shown);
     } else if !bytes.is_empty() {
         let text = decode(bytes, options.encoding)?;

@@ -37,9 +37,10 @@ fn xlsx_with(rows: &str, of_sheet: &str, of_workbook: &str) -> Vec<u8> {
         let kind = format!("http://schemas.openxmlformats.org/officeDocument/2006/relationships/{kind}");
         format!(r#"<Relationships><Relationship Id="r1" Type="{kind}" Target="{target}"/></Relationships>"#)
     };
-    let styles = r#"<styleSheet><numFmts><numFmt numFmtId="164" formatCode="00000"/></numFmts>
+    let styles = r#"<styleSheet><numFmts><numFmt numFmtId="164" formatCode="00000"/>
+        <numFmt numFmtId="165" formatCode="&quot;PT-&quot;0000\-0000"/></numFmts>
         <fonts><font><sz val="11"/></font><font><strike/></font></fonts>
-        <cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/><xf fontId="1"/></cellXfs></styleSheet>"#;
+        <cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/><xf fontId="1"/><xf numFmtId="165"/></cellXfs></styleSheet>"#;
     let sheet =
         format!(r#"<worksheet><sheetData><row><c t="s"><v>0</v></c></row>{rows}</sheetData>{of_sheet}</worksheet>"#);
     archive(&[
@@ -51,7 +52,10 @@ fn xlsx_with(rows: &str, of_sheet: &str, of_workbook: &str) -> Vec<u8> {
         ),
         (
             "xl/sharedStrings.xml",
-            &format!("<sst><si><t>Key</t></si><si><t>{}</t></si></sst>", "x".repeat(30_000)),
+            &format!(
+                "<sst><si><t>Key</t></si><si><t>{}</t></si><si><r><rPr><strike/></rPr><t>5</t></r><r><t>10</t></r></si></sst>",
+                "x".repeat(30_000)
+            ),
         ),
         ("xl/styles.xml", styles),
         ("xl/sheet.xml", &sheet),
@@ -179,6 +183,19 @@ fn hidden_and_struck_rows_and_hidden_columns_are_marked() {
         assert_eq!(marks, [(true, false), (false, true), (false, false)]);
         assert_eq!(table.hidden_columns, [1, 2].into());
     }
+}
+
+#[test]
+fn a_code_is_read_as_shown_and_a_partly_struck_text_is_an_error() {
+    let expected = [r##"2: [(0, "PT-0123-4567"), (1, "#PARTLY-STRUCK!")]"##];
+    assert_eq!(
+        rows(&xlsx(r#"<row><c s="4"><v>1234567</v></c><c t="s"><v>2</v></c></row>"#)),
+        expected
+    );
+    let cells = r#"<table:table-row><table:table-cell office:value-type="float" office:value="1234567">
+        <text:p>PT-0123-4567</text:p></table:table-cell>
+        <table:table-cell><text:p><text:span text:style-name="s">5</text:span>10</text:p></table:table-cell></table:table-row>"#;
+    assert_eq!(rows(&ods(cells)), expected);
 }
 
 #[test]

@@ -48,7 +48,9 @@ static void about(const usher_seat *seat) {
         }
         say("", usher_json_get(json, "/license/plan_name"), ", ");
         say("", usher_json_get(json, "/license/seats_in_use"), " of ");
-        say("", usher_json_get(json, "/license/seats"), " in use.\n");
+        char *seats = usher_json_get(json, "/license/seats");
+        printf("%s in use.\n", seats && strlen(seats) < strlen("10000000") ? seats : "unlimited");
+        usher_free(seats);
     }
     for (int at = 0; say_item(json, "warnings", at, "", "\n"); at++) {
     }

@@ -61,8 +61,9 @@ final class Studio {
         if (seat.isTrial()) {
           System.out.printf("Trial: %d days left.%n", seat.daysLeft().orElse(0));
         } else {
-          System.out.printf("Licensed to %s: %s, %d of %d in use.%n", about.licensee().orElse("you"),
-              about.planName().orElse(""), about.seatsInUse().orElse(1), about.seats().orElse(1));
+          var seats = about.seats().orElse(1);
+          System.out.printf("Licensed to %s: %s, %d of %s in use.%n", about.licensee().orElse("you"),
+              about.planName().orElse(""), about.seatsInUse().orElse(1), seats < 10_000_000 ? seats : "unlimited");
         }
         seat.warnings().forEach(System.out::println);
         System.out.println("Type a license key, check, deactivate or quit.");

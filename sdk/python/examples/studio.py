@@ -43,7 +43,8 @@ while typed != "quit":
         about = seat.license
         if about and not seat.trial:
             name = about.licensee or "you"
-            print(f"Licensed to {name}: {about.plan_name}, {about.seats_in_use} of {about.seats} in use.")
+            seats = about.seats if (about.seats or 0) < 10_000_000 else "unlimited"
+            print(f"Licensed to {name}: {about.plan_name}, {about.seats_in_use} of {seats} in use.")
         else:
             print(f"Trial: {seat.days_left} days left.")
         print(*seat.warnings, "Type a license key, check, deactivate or quit.", sep="\n")

@@ -70,7 +70,11 @@ fn about(seat: &Seat) {
                 about.licensee.unwrap_or("you".into()),
                 about.plan_name.unwrap_or_default(),
             );
-            let (in_use, seats) = (about.seats_in_use.unwrap_or(1), about.seats.unwrap_or(1));
+            let (in_use, limit) = (
+                about.seats_in_use.unwrap_or(1),
+                about.seats.filter(|seats| *seats < 10_000_000),
+            );
+            let seats = limit.map_or_else(|| "unlimited".to_owned(), |seats| seats.to_string());
             println!("Licensed to {name}: {plan}, {in_use} of {seats} in use.");
         }
         _ => println!("Trial: {} days left.", seat.days_left().unwrap_or(0)),

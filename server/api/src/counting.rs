@@ -161,15 +161,14 @@ impl Count {
 
     /// All that a license counts: the units that it has, and its seats, unless it has units and any number of seats.
     pub fn all(ledger: &Ledger, license: &License) -> Vec<Self> {
-        let names = ledger
-            .unit_terms(license.plan)
-            .into_iter()
-            .flat_map(|terms| terms.units.keys());
-        let of_unit = |unit: Counter| {
-            let (used, amount) = (ledger.units_in_use(license.id, &unit), ledger.amount(license.id, &unit));
+        let of_unit = |(unit, amount): (Counter, u32)| {
+            let used = ledger.units_in_use(license.id, &unit);
             (used > 0 || amount > 0).then(|| Self::new(Counted(LicenseKind::Units, unit), used, Some(amount)))
         };
-        let mut all: Vec<_> = names.cloned().map(Counter::Unit).filter_map(of_unit).collect();
+        let units = ledger
+            .amounts(license.id)
+            .filter(|(counter, _)| *counter != Counter::Seats);
+        let mut all: Vec<_> = units.filter_map(of_unit).collect();
         all.extend(Some(Self::of_seats(ledger, license)).filter(|seats| seats.limit.is_some() || all.is_empty()));
         all
     }
@@ -183,6 +182,11 @@ impl Count {
 
     pub fn is_full(&self) -> bool {
         self.limit.is_some_and(|limit| self.used >= limit)
+    }
+
+    /// Whether users wait when it is full. Computers and named seats are bought to be taken.
+    pub const fn is_shared(&self) -> bool {
+        matches!(self.counted.0, LicenseKind::Floating | LicenseKind::Units)
     }
 
     fn numbers(&self) -> (u64, Option<u64>) {

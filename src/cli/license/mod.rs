@@ -418,7 +418,7 @@ async fn show_key(
         key_mail::require_server(client, "--mail-key").await?;
     }
     let license = make.await?;
-    KIND.show_with(output, &license, KEY_ONCE)?;
+    KIND.show_with(output, &license, if license["kind"] == "trial" { "" } else { KEY_ONCE })?;
     if is_mailed {
         key_mail::one(client, &license).await?;
     }

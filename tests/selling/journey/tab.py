@@ -65,6 +65,10 @@ class Tab:
         self.page.get_by_role("main").get_by_role("link", name=name, exact=True).first.click()
         self.clicks += 1
 
+    def open_billing(self) -> None:
+        self.page.goto(re.sub("/(buy|portal)\\b.*", "/portal/billing", self.page.url))
+        self.clicks += 1
+
     def fill(self, label: str, text: str) -> None:
         self.page.get_by_label(label, exact=True).fill(text)
 

@@ -49,7 +49,7 @@ def test_the_vendor_goes_from_the_overview_to_the_unpaid_invoice(shop: Shop, tab
     shop.usher.person("olga@lumen.example", "owner")
     begin(shop, tab, screen, "olga@lumen.example")
     tab.sees("monthly revenue", "$348")
-    ending = tab.page.get_by_role("table", name="Licenses that end next")
+    ending = tab.page.get_by_role("table", name="Next to end")
     expect(ending).to_contain_text("Globex")
     expect(ending).not_to_contain_text("Acme")
     sale = tab.page.get_by_role("listitem").filter(has_text="Make the first sale")

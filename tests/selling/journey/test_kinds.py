@@ -42,6 +42,9 @@ TEXT = """() => {
     .join('\\n');
 }"""
 
+# Sessions outlast the test without heartbeats.
+LASTING = {"ttl_seconds": 3600, "heartbeat_seconds": 1800}
+
 NOT_FOR_PEOPLE = re.compile(r"\b(10,?000,?0\d\d|9,?999,?9\d\d|undefined|NaN)\b")
 
 MONTH = "(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*"
@@ -54,7 +57,9 @@ MASKS = {
     rf"(\d\d? {MONTH} \d{{4}}|\d{{4}}-\d\d-\d\d)([,T ]+(at )?\d\d:\d\d[:.\d]*Z?)?": "DATE",
     r"in \d+ days(?<!in 30 days)(?<!in 60 days)(?<!in 90 days)": "in N days",
     r"just now|(?<![\w-])\d+ ?(s|m|min) ago|(?<=\| )now(?= \||$)": "NOW",
-    r"(freed?|again|seat \|) in \d+ (s|min)( \d+ s)?": r"\1 in TIME",
+    r"(freed?|again|seat \|) in( \d+ (s|min|h)\b)+": r"\1 in TIME",
+    r"(?m)^(- .*\| NOW) \| \d+ s \|": r"\1 | TIME |",
+    r"(?m)^(Chargeback.*|.*Waits avoided)(\n- .*)+": r"\1",
     r"(95% of the time|On average|All seats in use|Seat-hours|-hours|Held for) \| [^\n]*": r"\1 …",
     r", [\d.]+ on average": ", … on average",
     r"(?m)^(Success metrics|Cluster \||Usage by|Chargeback)[^\n]*": r"\1 …",
@@ -160,13 +165,13 @@ class Vendor:
         return column
 
     def floating(self) -> Column:
-        column = self.sell(self.plan("team"), "Engines Ltd", 2900, "month", seats=2)
+        column = self.sell(self.plan("team", **LASTING), "Engines Ltd", 2900, "month", seats=2)
         for host in ("desk-1", "desk-2", "desk-3"):
             self.start(column, host, is_refused=host == "desk-3")
         return column
 
     def named(self) -> Column:
-        column = self.sell(self.plan("people", holder="named_user"), "Names Inc", 1900, "month", seats=2)
+        column = self.sell(self.plan("people", holder="named_user", **LASTING), "Names Inc", 1900, "month", seats=2)
         assert column.buyer
         column.buyer.must("POST", f"/licenses/{column.license}/assign", {"email": "ben@buyer.example", "mail": True})
         third = self.usher.person("cy@buyer.example", "member", column.buyer.must("GET", "/me")["customer"])
@@ -184,7 +189,8 @@ class Vendor:
         return column
 
     def units(self) -> Column:
-        plan = self.plan("render", seats=10_000_000, units={"cores": {"amount": 64}}, default_use={"cores": 1})
+        pool = {"units": {"cores": {"amount": 64}}, "default_use": {"cores": 1}}
+        plan = self.plan("render", seats=10_000_000, **pool, **LASTING)
         column = self.sell(plan, "Farm GmbH", 500_000, "once")
         self.start(column, "blade-1", use={"cores": 56})
         self.start(column, "blade-2", is_refused=True, use={"cores": 16})

@@ -40,9 +40,7 @@ def computers(shop: Shop, usher: OneNode, tmp_path: Path) -> Computers:
     plan = {"product": "studio", "seat": "activation"}
     usher.must("POST", "/plans", plan | {"code": "home", "name": "Home", "seats": 3})
     trial = usher.must("POST", "/plans", plan | {"code": "trial", "name": "Trial", "trial_seconds": 14 * 86_400})
-    visitors = usher.must("POST", "/customers", {"name": "Visitors"})
-    key = usher.must("POST", "/licenses", {"plan": trial["id"], "customer": visitors["id"]})["license_key"]
-    return Computers(usher, tmp_path / "computers", key)
+    return Computers(usher, tmp_path / "computers", trial["trial_key"])
 
 
 def put_on_sale(shop: Shop, tab: Tab) -> None:
@@ -81,7 +79,6 @@ def test_from_a_trial_to_renewed_updates(shop: Shop, tab: Tab, computers: Comput
 
     tab.page.set_viewport_size(PHONE)
     tab.page.goto(f"{shop.url}/portal")
-    tab.follow("Studio Home")
     tab.sees("5 of 5 moves left")
     tab.inspect("phone-computers")
     tab.press("Deactivate laptop")
@@ -112,4 +109,4 @@ def test_from_a_trial_to_renewed_updates(shop: Shop, tab: Tab, computers: Comput
     tab.page.context.clear_cookies()
     tab.page.goto(f"{shop.url}/sales")
     tab.sign_in("olga@lumen.example")
-    tab.sees("$117 in the last 30 days", "365 days of updates", "3 more seats")
+    tab.sees("$117 in the last 30 days", "Studio Home: 1 year of updates", "3 more computers", "1 of 1")

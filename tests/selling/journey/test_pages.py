@@ -23,7 +23,7 @@ def test_a_free_license_keeps_its_key_through_upgrades_and_downgrades(shop: Shop
     key = tab.key()
     assert (shop.mailed(key), shop.stripe.store.all("customer")) == ([key], [])
 
-    tab.follow("Billing")
+    tab.open_billing()
     tab.press("Upgrade")
     # The audit log is written about once a second.
     assert len(until(lambda: shop.usher.must("GET", "/audit?command=show_license_key")["items"])) == 1
@@ -52,7 +52,7 @@ def downgrade(shop: Shop, tab: Tab, key: str) -> None:
         shop.usher.must(
             "POST", "/licenses/acquire", {"license_key": key, "hardware_id": host, "client": {"hostname": host}}
         )
-    tab.follow("Billing")
+    tab.open_billing()
     tab.press("Change seats or plan")
     tab.fill("Seats", "1")
     tab.sees("2 seats are in use: ada-laptop, charles-desk", "Credit for your next invoices")
@@ -108,7 +108,7 @@ def test_a_provider_signs_up_for_a_trial_that_is_then_bought_by_invoice(shop: Sh
     tab.page.goto(f"{shop.url}/buy?plan=enterprise")
     tab.press("Order and pay by invoice")
     assert (tab.key(), shop.license()["seats"]["limit"]) == (key, 10)
-    tab.follow("Billing")
+    tab.open_billing()
     tab.sees("An invoice is open", "TEST-0001")
 
 
@@ -149,7 +149,7 @@ def expire_and_buy_again(shop: Shop, tab: Tab, key: str) -> None:
         )
 
     shop.stripe.advance(33 * DAY)
-    tab.follow("Billing")
+    tab.open_billing()
     tab.sees("The last payment failed")
     assert refusal() is None
     tab.press("Cancel subscription")

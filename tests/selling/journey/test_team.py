@@ -110,7 +110,7 @@ def join(shop: Shop, tab: Tab, colleague: Tab, key: str) -> None:
     colleague.page.emulate_media(color_scheme="light")
 
     colleague.page.goto(f"{shop.url}/portal/help")
-    colleague.sees("it shows the current key, or whom to ask for it")
+    colleague.sees("shows the current key, or whom to ask for it")
     menu = colleague.page.locator('.nav[data-status="active"]')
     red, green, _ = map(int, re.findall(r"\d+", menu.evaluate("(link) => getComputedStyle(link).color")))
     assert red > 2 * green, "the menu is orange"
@@ -185,7 +185,7 @@ def test_a_license_page_does_not_claim_free_seats_while_it_loads(shop: Shop, tab
     tab.follow("My licenses")
     tab.sees("1 free")
     shop.usher.must("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "ada-laptop"})
-    tab.sees("All seats are in use")
+    tab.sees("All are in use")
     held: list[Route] = []
     tab.page.route("**/api/v1/sessions?*", lambda route: held.append(route), times=1)
     with tab.page.expect_request("**/api/v1/sessions?*"):

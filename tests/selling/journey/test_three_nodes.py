@@ -15,7 +15,7 @@ from ..servers import ThreeNodes, three_nodes
 from ..stand_in import DAY, Stripe
 from ..stand_in.pages import GOOD_CARD
 from .balancer import balancer
-from .shop import Shop, application, create_account, pay
+from .shop import BUYER, Shop, application, create_account, pay
 from .tab import PHONE, Tab
 
 
@@ -51,7 +51,7 @@ def test_a_visitor_holds_a_seat_without_help(shop: Shop, tab: Tab, binary: Path,
     key = tab.key()
     with application(tab, binary, tmp_path):
         print(f"from visitor to held seat: {time.monotonic() - began:.1f} s")
-        tab.sees("Studio Pro with 5 seats", "sent to your e-mail address too")
+        tab.sees("Studio Pro with 5 seats", f"sent to {BUYER} too")
         tab.illustrate("bought")
     assert (shop.charged(), shop.mailed(key)) == ([145_000], [key])
 
@@ -117,7 +117,7 @@ def subscribe(shop: Shop, nodes: ThreeNodes, tab: Tab) -> str:
 
 def add_seats(shop: Shop, nodes: ThreeNodes, tab: Tab) -> int:
     """Returns the cents that the page announced."""
-    tab.follow("Billing")
+    tab.open_billing()
     tab.press("Change seats or plan")
     tab.fill("Seats", "5")
     button = tab.dialog.get_by_role("button", name="Confirm and pay").inner_text()

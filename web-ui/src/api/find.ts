@@ -5,7 +5,7 @@ import type { Customer, License, Person, Product } from './queries';
 import type { Refusal } from './refusals';
 
 const FEW = 5;
-/** How many pages of refusals and of computers are searched. For each one, the server reads at most 10,000 rows. */
+/** How many pages of refusals and of computers are searched. The server limits the rows that it reads for each. */
 const PAGES = 5;
 /** A text of this length may be most of a license key, which must not appear in an address. */
 const SECRET_LENGTH = 18;

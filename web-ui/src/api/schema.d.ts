@@ -3991,7 +3991,7 @@ export interface components {
          *     - `LICENSE_NOT_FOUND` (404): No license has this key or id.
          *     - `SESSION_NOT_FOUND` (404): No session has this id, or it ended long ago. Acquire a new seat.
          *     - `NOT_FOUND` (404): No resource has this id or code.
-         *     - `SEAT_LIMIT_REACHED` (409): Every seat is in use. Wait for `retry_after`, close the application on another device, or buy more seats.
+         *     - `SEAT_LIMIT_REACHED` (409): Every seat is in use. Wait for `retry_after`, close or deactivate the application on another device, or buy more seats.
          *     - `GHOST_LIMIT_REACHED` (409): Seats are free, but too many disconnected clients may still be running in their offline grace.
          *     - `HOLDER_LIMIT_REACHED` (409): The holder has reached the plan's limit of sessions.
          *     - `UNIT_LIMIT_REACHED` (409): Not enough of `unit` is free. Try again later, wait in the queue, or use fewer.
@@ -5807,7 +5807,7 @@ export interface components {
             /**
              * Format: int64
              * @description How often a client should send a heartbeat. Must be shorter than the ttl, with time for a retry. Default
-             *     for a new plan: 300, or three quarters of `ttl_seconds` if that is shorter.
+             *     for a new plan: 300, or what fits into a shorter `ttl_seconds`.
              */
             heartbeat_seconds?: number | null;
             holder?: components["schemas"]["Holder"] | null;
@@ -6853,7 +6853,7 @@ export interface components {
                  * @description Starts at 1 and increases with every change. Also sent as `ETag`.
                  */
                 version: number;
-                /** @description After a creation or a change: the settings of the request that have no effect on this plan. Missing if there are none. */
+                /** @description After a creation or a change: the settings of the request that have no effect on this plan, or a surprising one. Missing if there are none. */
                 warnings?: components["schemas"]["FieldError"][];
             })[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
@@ -7462,7 +7462,7 @@ export interface components {
              * @description Starts at 1 and increases with every change. Also sent as `ETag`.
              */
             version: number;
-            /** @description After a creation or a change: the settings of the request that have no effect on this plan. Missing if there are none. */
+            /** @description After a creation or a change: the settings of the request that have no effect on this plan, or a surprising one. Missing if there are none. */
             warnings?: components["schemas"]["FieldError"][];
         };
         /** @description Changes to a plan. Missing members are not changed. New terms apply to live sessions from their next heartbeat. */
@@ -7517,7 +7517,7 @@ export interface components {
             /**
              * Format: int64
              * @description How often a client should send a heartbeat. Must be shorter than the ttl, with time for a retry. Default
-             *     for a new plan: 300, or three quarters of `ttl_seconds` if that is shorter.
+             *     for a new plan: 300, or what fits into a shorter `ttl_seconds`.
              */
             heartbeat_seconds?: number | null;
             holder?: components["schemas"]["Holder"] | null;

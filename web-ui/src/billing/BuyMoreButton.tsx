@@ -26,7 +26,9 @@ export function BuyMoreButton({ license }: { license: License }) {
   if (sold.can_change && status === 'active') return to('/portal/billing', { dialog: `seats:${id}` });
   if (sold.can_add_seats) return to('/portal/billing', { dialog: `more:${id}` });
   if (sold.subscription && !sold.can_buy) return to('/portal/billing', {}, 'Open Billing');
-  const isForSale = sold.can_buy && offers.some((offer) => offer.product_id === product.id && isPaid(offer));
+  const isForSale =
+    sold.can_buy &&
+    [...offers, ...(sold.offer ? [sold.offer] : [])].some((offer) => offer.product_id === product.id && isPaid(offer));
   const prefersOwnPage = sold.source === 'manual' && activation.renewal_url;
   if (isForSale && !prefersOwnPage) return to('/buy', { product: product.code, license: id });
   const href = activation.renewal_url ?? (support && supportLink(support));

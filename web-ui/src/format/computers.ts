@@ -1,6 +1,7 @@
 // Activated computers and moves as text.
 import type { Computer, Moves } from '../api/computers';
 import { quantity } from './refusal';
+import { isUnlimited } from './seats';
 import { dateText, dateTimeText, durationText } from './time';
 
 export const computerName = ({ name, id }: Pick<Computer, 'name' | 'id'>) => name ?? `Unnamed computer ${id.slice(-6)}`;
@@ -8,6 +9,7 @@ export const computerName = ({ name, id }: Pick<Computer, 'name' | 'id'>) => nam
 /** What the customer's admins can still do. */
 export function movesText({ limit, left, period_seconds, next_at }: Moves): string {
   if (limit === 0) return 'Only the vendor can deactivate computers.';
+  if (isUnlimited(limit)) return 'There is no limit of moves.';
   const next = next_at ? ` The next one comes back on ${dateTimeText(next_at)}.` : '';
   if (left === 0) return `No moves are left.${next}`;
   return `${left} of ${quantity(limit, 'move')} left. They refill over ${durationText(period_seconds)}.`;

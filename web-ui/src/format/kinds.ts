@@ -27,6 +27,9 @@ export const countOf = (license: License): Count =>
     text: `${license.seats.in_use} of ${seatCount(license.seats.limit, seatNoun(license))}`,
   };
 
+/** In a pool with named seats, those can be what is scarce. */
+export const scarceKind = (license: License) => (countOf(license).unit === 'named seats' ? 'named' : kindOf(license));
+
 export const hasSessions = (of: Parameters<typeof kindOf>[0]) => KINDS[kindOf(of)].hasSessions;
 
 /** The part of the limit that is taken, from 0 to 1. */

@@ -3,7 +3,7 @@
 import type { Schemas } from '../api/client';
 import type { AllItems, License, Plan } from '../api/queries';
 import { entitlementsText } from './entitlements';
-import { countOf, includedText } from './kinds';
+import { type Count, countOf, includedText } from './kinds';
 import { quantity } from './refusal';
 import { countsComputers, seatCount, seatNoun, seatNumber } from './seats';
 import { durationText } from './time';
@@ -168,12 +168,19 @@ const offlineStartEffect = (isOn: boolean) =>
     : 'A computer on which the app is closed now can still start it offline until its offline time ends.';
 
 /** Everything that a change of a plan does to its licenses, one sentence each. */
-export function reviewOf(plan: Plan, change: Schemas['PlanChange'], all: AllItems<License>): string[] {
+export function reviewOf(
+  plan: Plan,
+  change: Schemas['PlanChange'],
+  all: AllItems<License>,
+  isSoldOnce = false,
+): string[] {
   const { name, seats, trial_seconds, entitlements, offline_start, ...others } = change;
   const standing = all.items.filter(({ status }) => status !== 'revoked');
   const counted = (count: number) => `${quantity(count, 'license')}${all.complete ? '' : ' or more'}`;
   const effects = name === undefined ? [] : ['Customers see the new name.'];
-  if (standing.length === 0) return ['The plan has no licenses yet.'];
+  if (isSoldOnce && typeof seats === 'number')
+    effects.push(`The plan's price then buys ${seatCount(seats, seatNoun(plan))}.`);
+  if (standing.length === 0) return [...effects, 'The plan has no licenses yet.'];
   if (trial_seconds !== undefined) {
     const running = standing.reduce((sum, license) => sum + countOf(license).used, 0);
     const kept =
@@ -209,6 +216,19 @@ export function reviewOf(plan: Plan, change: Schemas['PlanChange'], all: AllItem
       effects.push(
         `${counted(keeping)} will keep ${keeping === 1 ? 'its' : 'their'} own value of a changed entitlement.`,
       );
+  }
+  if (change.units) {
+    const isOver = ({ unit = '', used }: Count) => used > (change.units?.[unit]?.amount ?? used);
+    const over = standing.map(countOf).filter(isOver).length;
+    effects.push('A license with its own amount of a unit keeps that.');
+    if (over > 0) effects.push(`Otherwise, at least ${counted(over)} will be over the limit, and start nothing new.`);
+  }
+  const defaultUse = change.default_use === undefined ? plan.default_use : change.default_use;
+  const hasUnits = Object.keys(change.units ?? plan.units ?? {}).length > 0;
+  if (hasUnits && !defaultUse && (change.units || change.default_use === null)) {
+    effects.push(
+      'Every start that names no units will be refused. If your application names none yet, set a default use.',
+    );
   }
   if (entitlements || offline_start !== undefined || Object.keys(others).length > 0) {
     effects.push(

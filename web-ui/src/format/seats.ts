@@ -14,8 +14,11 @@ export const seatCount = (seats: number, noun = 'seat') => `${seatNumber(seats)}
 
 export const countsComputers = ({ seat }: Pick<License, 'seat'>) => seat === 'activation';
 
+/** How offers, payments, plans and licenses say that their seats are named. */
+type Named = { kind?: string; license_kind?: string; holder?: string; plan?: { holder?: string } };
+
 /** What a buyer calls one seat. */
-export function seatNoun(of: Pick<License, 'seat'> & { kind?: string; license_kind?: string }): string {
+export function seatNoun(of: Pick<License, 'seat'> & Named): string {
   if (countsComputers(of)) return 'computer';
-  return (of.license_kind ?? of.kind) === 'named' ? 'named seat' : 'seat';
+  return (of.license_kind ?? of.kind) === 'named' || (of.plan ?? of).holder === 'named_user' ? 'named seat' : 'seat';
 }

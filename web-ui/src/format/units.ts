@@ -5,6 +5,7 @@ export type Counts = { [name: string]: number };
 type Counted = number | { amount: number; counting?: string } | { unit: string; cost: number };
 
 function countedText([name, value]: [string, Counted]): string {
+  if (value === 1 && name === 'seats') return '1 seat';
   // The singular of a vendor's word is unknown.
   if (value === 1 && name.endsWith('s')) return `1 × ${name}`;
   if (typeof value === 'number') return `${value.toLocaleString('en')} ${name}`;

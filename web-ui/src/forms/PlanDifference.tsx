@@ -1,6 +1,7 @@
 // Compares a plan before and after a change, and shows who is affected.
 import { Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { billing } from '../api/billing';
 import type { Schemas } from '../api/client';
 import { type Plan, queries } from '../api/queries';
 import { reviewOf, TERMS, termText } from '../format/plan';
@@ -9,6 +10,7 @@ import { QueryResult } from '../ui/QueryResult';
 
 export function PlanDifference({ plan, change }: { plan: Plan; change: Schemas['PlanChange'] }) {
   const affected = useQuery(queries.licensesOfPlan(plan.id));
+  const offer = useQuery(billing.offers).data?.items.find(({ plan_id }) => plan_id === plan.id);
   const fields = Object.entries(change);
   if (fields.length === 0) return <Text size="sm">No changes.</Text>;
   const before: { [field: string]: unknown } = { ...plan, ...plan.activation };
@@ -25,7 +27,7 @@ export function PlanDifference({ plan, change }: { plan: Plan; change: Schemas['
         <tbody>
           {fields.map(([field, value]) => (
             <tr key={field}>
-              <th scope="row">{TERMS[field] ?? field}</th>
+              <th scope="row">{field === 'seats' && plan.activation ? 'Computers' : (TERMS[field] ?? field)}</th>
               <td>
                 <del>{termText(field, before[field])}</del>
               </td>
@@ -37,7 +39,9 @@ export function PlanDifference({ plan, change }: { plan: Plan; change: Schemas['
         </tbody>
       </table>
       <Callout title="Who is affected">
-        <QueryResult query={affected}>{(licenses) => reviewOf(plan, change, licenses).join(' ')}</QueryResult>
+        <QueryResult query={affected}>
+          {(licenses) => reviewOf(plan, change, licenses, offer?.kind === 'one_time').join(' ')}
+        </QueryResult>
       </Callout>
     </Stack>
   );

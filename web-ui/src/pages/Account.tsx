@@ -8,6 +8,7 @@ import { api, type Schemas } from '../api/client';
 import { queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { refreshAccount, signedOut, useAccount } from '../auth/login';
+import { hasSessions } from '../format/kinds';
 import { dateTimeText } from '../format/time';
 import { OwnNameForm } from '../forms/OwnNameForm';
 import { useHoldings } from '../shell/usePages';
@@ -70,7 +71,7 @@ export function Page() {
           }}
         />
       </Panel>
-      {(!account.customer || licenses.some(({ plan }) => plan.holder.includes('user'))) && <UserTokens />}
+      {(!account.customer || licenses.some(hasSessions)) && <UserTokens />}
       {isPrivate && (
         <Text size="sm" c="dimmed">
           Does someone else manage your licenses too? <Link to="/portal/team">Invite them</Link>.

@@ -325,7 +325,7 @@ function Day({ license }: { license: License }) {
   const usage = useQuery(queries.usage(license.id, 24));
   return (
     <Panel
-      title="Last 24 hours"
+      title={license.units ? 'Seats in the last 24 hours' : 'Last 24 hours'}
       actions={
         <Link to="/usage" search={{ license: license.id }} className="more">
           All usage

@@ -154,6 +154,8 @@ function EndingCard({ title, ending, isLinked }: { title: string; ending: Summar
 }
 
 function RefusalsCard({ summary: { refusals } }: Of) {
+  const most = refusals.most?.slice(0, CAUSES) ?? [];
+  const others = most.reduce((left, { attempts }) => left - attempts, refusals.total);
   return (
     <Panel title="Refused in 24 hours">
       <Link to="/refusals" search={{ days: 1 }} className="figure">
@@ -164,12 +166,10 @@ function RefusalsCard({ summary: { refusals } }: Of) {
           'Nobody was refused.'
         ) : (
           <>
-            {refusals.most?.slice(0, CAUSES).map(({ title, attempts }) => (
+            {most.map(({ title, attempts }) => (
               <div key={title}>{`${number(attempts)} × ${title}`}</div>
             ))}
-            {refusals.total > (refusals.most ?? []).reduce((sum, { attempts }) => sum + attempts, 0) && (
-              <div>Of the latest attempts.</div>
-            )}
+            {others > 0 && <div>{`${number(others)} more`}</div>}
             {refusals.counted > 0 && <div>{`${number(refusals.counted)} more were only counted`}</div>}
             <div className="card-more">
               Repeated attempts count separately here.{' '}

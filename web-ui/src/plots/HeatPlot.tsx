@@ -28,7 +28,7 @@ export function HeatPlot({ heat: { items } }: { heat: HeatMap }) {
       height={TOP + ROW * 7}
       legend={[
         { of: 'low', text: 'None' },
-        { of: 'high', text: `${seats.format(most)} ${most === 1 ? 'seat' : 'seats'} on average` },
+        { of: 'high', text: `${seats.format(most)} ${seats.format(most) === '1' ? 'seat' : 'seats'} on average` },
         ...(items.some(({ mean }) => mean == null) ? [{ of: 'unknown', text: 'Not in this period' }] : []),
         { of: 'refused', text: 'Refusals' },
       ]}

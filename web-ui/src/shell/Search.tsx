@@ -18,6 +18,7 @@ import { type KeyboardEvent, type ReactNode, useEffect, useRef, useState } from 
 import { type Found, find } from '../api/find';
 import { computerName } from '../format/computers';
 import { licenseName } from '../format/license';
+import { requestId } from '../format/pasted';
 import { ROLES } from '../format/person';
 import { refusalTitle } from '../format/refusal';
 import { dateTimeText } from '../format/time';
@@ -27,6 +28,7 @@ import { CONSOLE_PAGES } from './navigation';
 const [store, spotlight] = createSpotlight();
 
 const NOT_FOUND = 'Nothing found. Keys can be found by their last 5 characters.';
+const NO_REFUSAL = 'No refusal has this id. Those of trials and of unknown keys are not recorded.';
 const FAILED = 'The search failed, because the server is not available. Try again.';
 
 interface Hit {
@@ -199,7 +201,9 @@ export function Search({ open, onClose }: { open: boolean; onClose: () => void }
           />
         ))}
         {all.length === 0 && (
-          <Spotlight.Empty>{isSearching ? 'Searching …' : found.isError ? FAILED : NOT_FOUND}</Spotlight.Empty>
+          <Spotlight.Empty>
+            {isSearching ? 'Searching …' : found.isError ? FAILED : requestId(text) ? NO_REFUSAL : NOT_FOUND}
+          </Spotlight.Empty>
         )}
       </Spotlight.ActionsList>
     </Spotlight.Root>

@@ -1,7 +1,7 @@
 // How much of a limit is taken, as a bar and in words.
 import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
-import { type Count, countOf, KINDS, kindOf, shareOf } from '../format/kinds';
+import { type Count, countOf, KINDS, scarceKind, shareOf } from '../format/kinds';
 import { isUnlimited, seatNumber } from '../format/seats';
 
 export function Counted({ count, more }: { count: Count; more?: string }) {
@@ -28,7 +28,7 @@ export function LicenseCount({ license }: { license: License }) {
 
 /** The same as one of a list of facts. */
 export const countFact = (license: License) => ({
-  [KINDS[kindOf(license)].counted]: <LicenseCount license={license} />,
+  [KINDS[scarceKind(license)].counted]: <LicenseCount license={license} />,
 });
 
 /** How many sums of several licenses a cell shows. */

@@ -64,5 +64,5 @@ test('a_team_admin_borrows_and_returns_a_seat_and_only_the_vendor_writes_one_off
   await vendor.getByRole('dialog').getByLabel('Reason').fill('left on a train');
   await clean(vendor);
   await vendor.getByRole('dialog').getByRole('button', { name: 'Write off' }).click();
-  await vendor.getByText('0 of 1', { exact: true }).waitFor();
+  await vendor.getByText('0 of 1 seat', { exact: true }).waitFor();
 });

@@ -38,7 +38,8 @@ test('a_plan_is_chosen_by_its_picture_and_staff_extend_one_trial', async ({ page
   const trial = await create('Trial');
   assert.equal(trial.activation.trial_seconds, 14 * DAY);
 
-  const { id, license_key } = await server.call('POST', '/licenses', { plan: trial.id, customer: customer.id });
+  const { trial_license: id, trial_key: license_key } = trial;
+  await page.getByLabel('Example: Python').getByText(license_key).waitFor();
   for (const name of ['desk', 'laptop']) await server.acquire(license_key, name);
   await page.goto(`${server.url}/licenses/${id}`);
   await page.getByRole('button', { name: 'Extend desk' }).waitFor();
@@ -52,7 +53,17 @@ test('a_plan_is_chosen_by_its_picture_and_staff_extend_one_trial', async ({ page
   const { items } = await server.call('GET', `/licenses/${id}/activations`);
   const extended = items.filter(({ trial_ends_at }) => trial_ends_at.startsWith(lastDay)).map(({ name }) => name);
   assert.deepEqual(extended, ['laptop']);
-  await appears(page.getByText('2 computers activated, 0 deactivated'));
+  await appears(page.getByText('2 trials started, 0 converted'));
+  await appears(page.getByText(/Trial of a computer extended: until \d+ \w+ \d{4}laptop/));
+
+  await page.goto(`${server.url}/products/${home.product}`);
+  await page.getByRole('button', { name: 'Archive Home' }).click();
+  await dialog.getByRole('button', { name: 'Archive' }).click();
+  await page.getByRole('row', { name: /Home.*Archived/ }).waitFor();
+  await page.goto(`${server.url}/customers/${customer.id}?dialog=license`);
+  await dialog.getByLabel('Plan').first().click();
+  await page.getByRole('option').first().waitFor();
+  assert.equal(await page.getByRole('option', { name: /^(Home|Trial)$/ }).count(), 0);
 });
 
 test('a_team_admin_activates_and_returns_a_computer_without_a_network', async ({ page, server }) => {

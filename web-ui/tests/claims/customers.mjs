@@ -27,7 +27,7 @@ test('the_page_of_a_customer_has_its_people_seats_refusals_and_usage', async ({ 
   const lines = readFileSync(await file.path(), 'utf8')
     .trim()
     .split('\r\n');
-  assert.match(lines[1], new RegExp(`^Harbour Ltd,,${month},Harbour Team,${own.key_hint},1,1,1,1$`));
+  assert.match(lines[1], new RegExp(`^Harbour Ltd,,${month},Harbour Team,${own.key_hint},1,1,1,1,seats,,$`));
   assert.match(lines[2], /Total/);
 
   await page.getByRole('link', { name: '1 refusal' }).click();

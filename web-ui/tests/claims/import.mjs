@@ -51,6 +51,12 @@ test('a_dropped_workbook_is_imported_as_it_is_continued_and_updated', async ({ p
   await importButton(page).click();
   await page.getByText('The file was imported').waitFor();
   assert.deepEqual(await seats(), [20]);
+
+  await choose(page, Buffer.from('Email,Tier\ngil@gold.example,Gold\nsue@gold.example,Sticker\n'), 'tiers.csv');
+  await page.getByLabel('“Gold” in Tier means').selectOption('studio:team');
+  await page.getByLabel('“Sticker” in Tier means').selectOption('Leave these rows out');
+  await page.getByText('Preview of 1 license').waitFor();
+  await page.getByText('problem').waitFor({ state: 'detached' });
 });
 
 test('a_table_is_checked_imported_and_exported_again', async ({ page, server }) => {

@@ -9,18 +9,13 @@ import { temporaryDirectory } from '../servers.mjs';
 
 test('the_code_of_a_product_starts_its_trial_as_copied', async ({ page, server, after }) => {
   const terms = { seat: 'activation', allow_chosen_fingerprints: true, entitlements: { gpu: true } };
-  const { product, customer, license_key } = await server.sell({ product: 'Carver', customer: 'Hopper', ...terms });
+  const { product } = await server.sell({ product: 'Carver', customer: 'Hopper', ...terms });
   const trial = { product: product.id, code: 'trial', name: 'Trial', seats: 9, trial_seconds: 86_400, ...terms };
-  const plan = (await server.call('POST', '/plans', trial)).id;
-  const trialKey = (await server.call('POST', '/licenses', { plan, customer: customer.id })).license_key;
+  const trialKey = (await server.call('POST', '/plans', trial)).trial_key;
   await signIn(page, server.url, server.token, `/products/${product.id}`);
   await page.getByRole('link', { name: 'Integrate' }).click();
   const code = page.getByLabel('Example: Python');
 
-  await page.getByLabel('Trial key').fill(license_key);
-  await page.getByText('This is not the key of a trial').waitFor();
-  assert.ok(!(await code.textContent()).includes(license_key));
-  await page.getByLabel('Trial key').fill(trialKey);
   await code.getByText(trialKey).waitFor();
   await clean(page);
 

@@ -43,7 +43,7 @@ test('a_new_license_is_used_and_its_session_ended', async ({ page, server }) => 
   await takesFocus(dialog);
   await dialog.getByLabel('Seats', { exact: true }).fill('1');
   await dialog.getByRole('button', { name: 'Review changes' }).click();
-  await dialog.getByText('0 licenses with 0 live sessions').waitFor();
+  await dialog.getByText('The plan has no licenses yet').waitFor();
   assert.deepEqual(await dialog.getByRole('row').allInnerTexts(), ['Setting\tNow\tNew', 'Seats\t3\t1']);
   await clean(page);
   await dialog.getByRole('button', { name: 'Save these changes' }).click();
@@ -116,7 +116,8 @@ test('a_license_is_suspended_reinstated_extended_edited_rekeyed_and_revoked', as
   await page.getByRole('button', { name: 'Reinstate' }).click();
   await status.getByText('active').waitFor();
 
-  await page.getByRole('button', { name: 'Extend' }).click();
+  await page.getByRole('button', { name: 'More' }).click();
+  await page.getByRole('menuitem', { name: 'Set an end' }).click();
   await dialog.getByLabel('Last day').fill('2031-04-30');
   await dialog.getByText('This shortens the license').waitFor();
   await clean(page);
@@ -148,7 +149,7 @@ test('a_license_is_suspended_reinstated_extended_edited_rekeyed_and_revoked', as
   await dialog.getByRole('button', { name: 'Undo' }).click();
   await dialog.waitFor({ state: 'detached' });
   await page.goBack();
-  await page.getByText('0 of 1', { exact: true }).waitFor();
+  await page.getByText('0 of 1 seat', { exact: true }).waitFor();
 
   await page.getByRole('button', { name: 'More' }).click();
   await page.getByRole('menuitem', { name: 'New key' }).click();

@@ -23,7 +23,11 @@ test('lists_are_sorted_filtered_and_exported', async ({ page, server }) => {
   assert.match(download.suggestedFilename(), /^customers-.*\.csv$/);
   await page.goto(`${server.url}/activity`);
   await page.getByRole('main').getByText('Refused', { exact: true }).click();
-  await page.getByRole('table', { name: 'Activity' }).getByText('Seat refused').first().waitFor();
+  await page
+    .getByRole('table', { name: 'Activity' })
+    .getByText(/^Refused/)
+    .first()
+    .waitFor();
   await page.getByRole('table').getByText('Seat taken').first().waitFor({ state: 'detached' });
 });
 

@@ -64,7 +64,7 @@ test('a_named_seat_is_assigned_used_and_removed', async ({ page, server, after }
   await page.getByRole('heading', { name: 'Named seats · 0 of 2 assigned' }).waitFor();
 
   await page.goto(`${server.url}/portal/help`);
-  await page.getByText('No seat is assigned to you').waitFor();
+  await page.getByText('No seat was assigned to this person').waitFor();
 });
 
 test('operators_assign_named_seats_and_members_see_them', async ({ page, server, another }) => {
@@ -110,7 +110,7 @@ test('operators_assign_named_seats_and_members_see_them', async ({ page, server,
   const body = { license_key: own.license_key, hardware_id: 'machine-of-mia', jwt_token: await server.userToken(mia) };
   const { explanation_url } = await server.call('POST', '/licenses/acquire', body, 'SEAT_NOT_ASSIGNED');
   await theirs.goto(explanation_url.replace(/^.*(?=\/refused)/, server.url));
-  await theirs.getByText('1 of 1 seat was assigned').waitFor();
+  await theirs.getByText('1 of 1 named seat').waitFor();
   await theirs.getByText('assign a seat to your e-mail address').first().waitFor();
   assert.equal(await theirs.getByRole('button', { name: /Assign a seat/ }).count(), 0);
   await clean(theirs);
@@ -141,7 +141,7 @@ test('a_seat_is_assigned_from_the_page_of_the_refusal', async ({ page, server, a
   await signIn(page, server.url, server.token, '/refusals');
   await page
     .getByRole('row', { name: /ida@asking.example/ })
-    .getByRole('link', { name: 'No seat was assigned to them' })
+    .getByRole('link', { name: 'No seat was assigned to this person' })
     .click();
   await assign(page, 'ida@asking.example');
 

@@ -54,7 +54,7 @@ test('members_see_only_their_own_customer', async ({ page, server, another }) =>
   await clean(page);
 
   await navigation.getByRole('link', { name: 'Help with errors' }).click();
-  await page.getByText('All seats are in use').first().waitFor();
+  await page.getByText('Every seat was in use').first().waitFor();
   await clean(page);
 
   await navigation.getByRole('link', { name: 'Team' }).click();

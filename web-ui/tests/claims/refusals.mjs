@@ -42,8 +42,8 @@ test('a_refusal_is_listed_and_explained_to_the_user_without_an_account', async (
   const theirs = await another();
   // Any node can explain it.
   await theirs.goto(refused.explanation_url.replace(/^.*(?=\/refused)/, cluster.nodes[1].api));
-  await theirs.getByText('The only seat was in use.').waitFor();
-  await theirs.getByText('1 of 1').waitFor();
+  await theirs.getByText('Every seat was in use.').waitFor();
+  await theirs.getByText('1 of 1').first().waitFor();
   assert.equal(await theirs.getByText(/echo-laptop|Sounding/).count(), 0, 'it names nobody');
   await clean(theirs);
   await cluster.call('DELETE', '/licenses/release', { session_id: seat.session_id });

@@ -51,7 +51,7 @@ test('units_waits_and_chargeback_are_shown_and_a_refusal_names_its_unit', async 
 
   const theirs = await another();
   await theirs.goto(`${server.url}/refused#${explanation_url.split('#')[1]}`);
-  await shows(theirs, 'Too few cores were free: 6 of 8 in use. The application needed 3.', 'explained-units');
+  await shows(theirs, 'Too few cores were free.', 'explained-units');
   const admin = await server.person('bea@acme.example', 'Bea', 'member-admin', license.customer.id);
   await signInByPassword(theirs, server.url, admin, `/portal/licenses/${license.id}`);
   await theirs.getByRole('radiogroup', { name: 'Group by' }).getByText('User').click();

@@ -32,10 +32,10 @@ test('extra_seats_and_an_old_key_last_until_a_date_and_a_leak_ends_all_sessions'
   await appears(page.getByText('1 of 11'));
   await page.getByRole('button', { name: 'End extra seats' }).click();
   await dialog.getByRole('button', { name: 'End extra seats' }).click();
-  await page.getByText('1 of 1', { exact: true }).waitFor();
+  await page.getByText('1 of 1 seat', { exact: true }).waitFor();
 
   await rotate('Has leaked', () => clean(page));
-  await page.getByText('0 of 1', { exact: true }).waitFor();
+  await page.getByText('0 of 1 seat', { exact: true }).waitFor();
   assert.equal((await server.acquire(license_key, 'thief', {}, 'LICENSE_NOT_FOUND')).code, 'LICENSE_NOT_FOUND');
   await appears(page.getByRole('list').getByText('10 until 31 Jan 2099').first());
   await page.getByRole('list').getByText('the old key works until 28 Feb 2099').waitFor();

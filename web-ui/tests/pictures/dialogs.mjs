@@ -50,7 +50,6 @@ export default async function dialogs({ page, url, made, shoot }) {
   for (const [button, name] of [
     ['Plan and seats', 'state-license-change'],
     ['Extra seats', 'state-license-extra-seats'],
-    ['Extend', 'state-license-extend'],
   ]) {
     await page.getByRole('button', { name: button }).click();
     await page.getByRole('dialog').waitFor();

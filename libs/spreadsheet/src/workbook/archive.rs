@@ -9,7 +9,7 @@ use zip::ZipArchive;
 use crate::fault::Fault;
 
 /// The maximum number of files in a workbook.
-pub(super) const PARTS_MAX: usize = 10_000;
+const PARTS_MAX: usize = 10_000;
 
 /// The maximum size of a tag, a text and a cell. A cell has at most 32,767 characters.
 const TEXT_BYTES_MAX: usize = 1 << 20;

@@ -4,20 +4,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crate::fault::Fault;
-use crate::numbers::NOT_CALCULATED;
 use crate::row::{COLUMNS_MAX, Row, collect};
 
-/// The maximum number of merged cells, of hidden rows, and of formulas without a result.
+/// The maximum number of merged cells, of hidden rows, and of unreadable cells.
 const MARKS_MAX: usize = 1 << 20;
 
 #[derive(Default)]
 pub(crate) struct Layout {
     /// The first row, the column and the last row of each cell that is merged over several rows.
     merged: Vec<(u64, usize, u64)>,
-    /// The row and the column of each formula without a result.
-    formulas: Vec<(u64, usize)>,
+    /// The row and the column of each cell whose stored value is misleading, and what stands for it.
+    unreadable: Vec<(u64, usize, &'static str)>,
     hidden_rows: Vec<u64>,
     pub(crate) hidden_columns: BTreeSet<usize>,
+    pub(crate) strikes_by_rule: bool,
 }
 
 fn mark<T>(marks: &mut Vec<T>, new: T) -> Result<(), Fault> {
@@ -33,8 +33,8 @@ impl Layout {
         Ok(())
     }
 
-    pub(super) fn lack_result(&mut self, row: u64, column: usize) -> Result<(), Fault> {
-        mark(&mut self.formulas, (row, column))
+    pub(super) fn replace(&mut self, row: u64, column: usize, error: &'static str) -> Result<(), Fault> {
+        mark(&mut self.unreadable, (row, column, error))
     }
 
     pub(super) fn hide_row(&mut self, row: u64) -> Result<(), Fault> {
@@ -50,12 +50,12 @@ impl Layout {
 
     /// The rows below the row `headings`, as they are shown. A merged heading fills no row.
     pub(crate) fn apply(mut self, headings: u64, mut rows: Vec<Row>) -> Result<Vec<Row>, Fault> {
-        self.formulas.retain(|(row, _)| *row > headings);
-        self.formulas.sort_unstable();
+        self.unreadable.retain(|(row, ..)| *row > headings);
+        self.unreadable.sort_unstable();
         self.merged.sort_unstable();
         self.hidden_rows.sort_unstable();
-        if !self.formulas.is_empty() {
-            let mut missing: BTreeSet<u64> = self.formulas.iter().map(|(row, _)| *row).collect();
+        if !self.unreadable.is_empty() {
+            let mut missing: BTreeSet<u64> = self.unreadable.iter().map(|(row, ..)| *row).collect();
             for row in &rows {
                 missing.remove(&row.number);
             }
@@ -67,9 +67,9 @@ impl Layout {
         collect(rows.into_iter().map(|mut row| {
             let number = row.number;
             covering.retain(|_, (last, _)| number <= *last);
-            let formulas = of_row(&self.formulas, number, |(row, _)| *row).iter();
+            let unreadable = of_row(&self.unreadable, number, |(row, ..)| *row).iter();
             let covered = covering.iter().map(|(column, (_, value))| (*column, &**value));
-            row.replace(formulas.map(|(_, column)| (*column, NOT_CALCULATED)).chain(covered))?;
+            row.replace(unreadable.map(|(_, column, error)| (*column, *error)).chain(covered))?;
             for (_, column, last) in of_row(&self.merged, number, |(first, ..)| *first) {
                 if let Some(value) = row.get(*column) {
                     covering.entry(*column).or_insert_with(|| (*last, value.to_owned()));

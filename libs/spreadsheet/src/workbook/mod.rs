@@ -20,6 +20,9 @@ use crate::row::{IsHeading, Row, TITLES_MAX, collect, find_headings};
 /// The maximum number of sheets.
 const SHEETS_MAX: usize = 100;
 
+/// With fewer digits, the text in a format is a unit, and no part of a code.
+const CODE_DIGITS_MIN: usize = 6;
+
 /// The names of the visible sheets, and the name, the stored rows and the layout of the chosen one.
 pub(crate) fn read(
     bytes: &[u8],

@@ -10,10 +10,10 @@ use quick_xml::escape::resolve_predefined_entity;
 use quick_xml::events::{BytesRef, BytesStart, Event};
 
 use super::layout::Layout;
-use super::{SHEETS_MAX, Sheets, attribute, number};
+use super::{CODE_DIGITS_MIN, SHEETS_MAX, Sheets, attribute, number};
 use crate::fault::Fault;
 use crate::formula::unguarded;
-use crate::numbers::NOT_CALCULATED;
+use crate::numbers::{NOT_CALCULATED, PARTLY_STRUCK};
 use crate::row::{COLUMNS_MAX, Row};
 
 /// The maximum length of a cell's text.
@@ -149,7 +149,7 @@ impl<R: Read> Content<R> {
 
     /// The text that a cell shows: its own paragraphs, without those of comments and drawings. `None` without a paragraph.
     fn shown(&mut self) -> Result<Option<String>, Fault> {
-        let mut has_paragraph = false;
+        let (mut has_paragraph, mut is_partly_struck) = (false, false);
         let (mut text, mut depth, mut is_shown) = (String::new(), 0_usize, false);
         while text.len() <= CELL_BYTES_MAX {
             match self.inner()? {
@@ -161,9 +161,14 @@ impl<R: Read> Content<R> {
                         "text:p" | "text:line-break" if is_shown && !text.is_empty() => text.push('\n'),
                         "text:tab" if is_shown => text.push('\t'),
                         "text:s" if is_shown => text += &" ".repeat(count(&tag, "text:c")?.min(100)),
+                        "text:span" if is_shown => {
+                            let style = attribute(&tag, "text:style-name")?;
+                            is_partly_struck |= style.is_some_and(|style| self.struck.contains(&style));
+                        }
                         _ => {}
                     }
                 }
+                Event::End(_) if depth == 0 && is_partly_struck => return Ok(Some(PARTLY_STRUCK.to_owned())),
                 Event::End(_) if depth == 0 => return Ok(has_paragraph.then_some(text)),
                 Event::End(_) => {
                     depth -= 1;
@@ -212,10 +217,17 @@ impl Value {
             Self::Shown | Self::Formula => unguarded(&shown),
             // A format can add leading zeros.
             Self::Number(value) if shown.trim_start_matches('0') == number(value) => shown,
+            Self::Number(value) if is_code(&shown, value) => shown,
             Self::Number(value) => number(value),
             Self::Exact(text) => text,
         }
     }
+}
+
+/// Whether a format shows a number as a code, such as `PT-1234-5678`.
+fn is_code(shown: &str, value: f64) -> bool {
+    let digits: String = shown.chars().filter(char::is_ascii_digit).collect();
+    shown.contains('-') && digits.len() >= CODE_DIGITS_MIN && digits.ends_with(&number(value))
 }
 
 fn is_hidden(tag: &BytesStart<'_>) -> Result<bool, Fault> {

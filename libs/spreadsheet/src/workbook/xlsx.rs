@@ -6,7 +6,7 @@ use std::io::Cursor;
 use calamine::{DataRef, ExcelDateTime, Reader, SheetType, SheetVisible, Style, Xlsx, XlsxCellReader};
 
 use super::archive::TAGS_MAX;
-use super::{Sheets, number};
+use super::{CODE_DIGITS_MIN, Sheets, number};
 use crate::fault::Fault;
 use crate::formula::unguarded;
 use crate::row::Row;
@@ -63,19 +63,42 @@ fn text<'a>(value: &'a DataRef<'_>, style: Option<&Style>) -> Cow<'a, str> {
         DataRef::String(text) => unguarded(text).into(),
         DataRef::DateTimeIso(text) | DataRef::DurationIso(text) => text.into(),
         DataRef::Int(value) => value.to_string().into(),
-        DataRef::Float(value) => format!("{:0>digits$}", number(*value), digits = digits(style)).into(),
+        DataRef::Float(value) => as_code(number(*value), style).into(),
         DataRef::Bool(value) => value.to_string().into(),
         DataRef::DateTime(value) => date(value).into(),
         DataRef::Error(error) => error.to_string().into(),
     }
 }
 
-/// The digits of a format such as `00000`, which shows leading zeros.
-fn digits(style: Option<&Style>) -> usize {
+/// A number as a format such as `00000` or `"PT-"0000-0000` shows it. Other formats depend on the language.
+fn as_code(digits: String, style: Option<&Style>) -> String {
     let format = style.and_then(|style| style.number_format.as_ref());
     let code = format.map_or("", |format| &format.format_code);
-    let is_zeros = code.len() <= 64 && code.bytes().all(|byte| byte == b'0');
-    if is_zeros { code.len() } else { 0 }
+    if code.len() > 64 || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return digits;
+    }
+    // The characters that the format shows, with `None` for each digit.
+    let (mut places, mut characters, mut is_quoted) = (Vec::new(), code.chars(), false);
+    while let Some(character) = characters.next() {
+        match character {
+            '"' => is_quoted = !is_quoted,
+            _ if is_quoted => places.push(Some(character)),
+            '0' => places.push(None),
+            '\\' => places.extend(characters.next().map(Some)),
+            '-' | ' ' => places.push(Some(character)),
+            _ => return digits,
+        }
+    }
+    let zeros = places.iter().filter(|place| place.is_none()).count();
+    if digits.len() > zeros || (zeros < places.len() && zeros < CODE_DIGITS_MIN) {
+        return digits;
+    }
+    let padded = format!("{digits:0>zeros$}");
+    let mut digits = padded.chars();
+    places
+        .into_iter()
+        .filter_map(|place| place.or_else(|| digits.next()))
+        .collect()
 }
 
 fn date(value: &ExcelDateTime) -> String {

@@ -6,10 +6,10 @@ use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 use zip::ZipArchive;
 
-use super::archive::PARTS_MAX;
 use super::attribute;
 use super::layout::Layout;
 use crate::fault::Fault;
+use crate::numbers::{NOT_CALCULATED, PARTLY_STRUCK};
 
 type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
@@ -21,14 +21,26 @@ struct Cell {
     is_in_value: bool,
     /// Whether its stored value is 0. `None` if it has none.
     is_zero: Option<bool>,
+    is_shared: bool,
+    is_partly_struck: bool,
+}
+
+/// What a sheet's cells refer to.
+#[derive(Default)]
+struct Workbook {
+    /// Programs that cannot calculate store 0 for each formula, and ask the spreadsheet to calculate them all.
+    has_placeholders: bool,
+    /// The shared texts with a part that is struck through, in ascending order.
+    partly_struck: Vec<usize>,
+    /// Whether a style for conditional formats strikes text through.
+    has_striking_rule: bool,
 }
 
 pub(super) fn read(archive: &mut Archive<'_>, sheet: &str) -> Result<Layout, Fault> {
     let is_main =
         |tag: &BytesStart<'_>| Ok(attribute(tag, "Type")?.is_some_and(|kind| kind.ends_with("/officeDocument")));
     let workbook = related(archive, "", is_main)?;
-    // Programs that cannot calculate store 0 for each formula, and ask the spreadsheet to calculate them all.
-    let (mut id, mut has_placeholders) = (None, false);
+    let (mut id, mut shared) = (None, Workbook::default());
     walk(archive, &workbook, |event| {
         let Event::Start(tag) = event else { return Ok(()) };
         match tag.local_name().as_ref() {
@@ -37,16 +49,40 @@ pub(super) fn read(archive: &mut Archive<'_>, sheet: &str) -> Result<Layout, Fau
                 let found = all.find(|one| one.key.local_name().as_ref() == "id");
                 id = id.take().or(found.map(|found| found.value.into_owned()));
             }
-            "calcPr" => has_placeholders = is_set(tag, "fullCalcOnLoad")?,
+            "calcPr" => shared.has_placeholders = is_set(tag, "fullCalcOnLoad")?,
             _ => {}
         }
         Ok(())
     })?;
     let part = related(archive, &workbook, |tag| Ok(attribute(tag, "Id")? == id))?;
-    of_sheet(archive, &part, has_placeholders)
+    let folder = &workbook[..workbook.rfind('/').map_or(0, |slash| slash + 1)];
+    shared.partly_struck = struck(archive, &format!("{folder}sharedStrings.xml"), "si")?;
+    shared.has_striking_rule = !struck(archive, &format!("{folder}styles.xml"), "dxf")?.is_empty();
+    of_sheet(archive, &part, &shared)
 }
 
-fn of_sheet(archive: &mut Archive<'_>, part: &str, has_placeholders: bool) -> Result<Layout, Fault> {
+/// The places of those elements of a part that strike text through. The part can be missing.
+fn struck(archive: &mut Archive<'_>, part: &str, element: &str) -> Result<Vec<usize>, Fault> {
+    let (mut found, mut before, mut is_inside) = (Vec::new(), 0, false);
+    if find(archive, part).is_some() {
+        walk(archive, part, |event| {
+            match event {
+                Event::Start(tag) if tag.local_name().as_ref() == element => is_inside = true,
+                Event::Start(tag) if is_inside && strikes(tag)? && found.last() != Some(&before) => found.push(before),
+                Event::End(tag) if tag.local_name().as_ref() == element => (before, is_inside) = (before + 1, false),
+                _ => {}
+            }
+            Ok(())
+        })?;
+    }
+    Ok(found)
+}
+
+fn strikes(tag: &BytesStart<'_>) -> Result<bool, Fault> {
+    Ok(tag.local_name().as_ref() == "strike" && !matches!(attribute(tag, "val")?.as_deref(), Some("0" | "false")))
+}
+
+fn of_sheet(archive: &mut Archive<'_>, part: &str, workbook: &Workbook) -> Result<Layout, Fault> {
     let (mut layout, mut cell) = (Layout::default(), Cell::default());
     let (mut row, mut column) = (0_u64, 0_usize);
     walk(archive, part, |event| {
@@ -54,7 +90,7 @@ fn of_sheet(archive: &mut Archive<'_>, part: &str, has_placeholders: bool) -> Re
             Event::Start(tag) => match tag.local_name().as_ref() {
                 "row" => {
                     (row, column) = (number(tag, "r")?.unwrap_or(row.saturating_add(1)), 0);
-                    if is_set(tag, "hidden")? {
+                    if is_set(tag, "hidden")? || number::<f32>(tag, "ht")?.is_some_and(|height| height < 1.0) {
                         layout.hide_row(row)?;
                     }
                 }
@@ -64,10 +100,13 @@ fn of_sheet(archive: &mut Archive<'_>, part: &str, has_placeholders: bool) -> Re
                         .unwrap_or((row, column));
                     cell = Cell {
                         is_text: matches!(attribute(tag, "t")?.as_deref(), Some("str" | "inlineStr")),
+                        is_shared: attribute(tag, "t")?.as_deref() == Some("s"),
                         ..Cell::default()
                     };
                 }
                 "f" => cell.has_formula = true,
+                "strike" => cell.is_partly_struck |= strikes(tag)?,
+                "cfRule" => layout.strikes_by_rule = workbook.has_striking_rule,
                 "v" => cell.is_in_value = true,
                 "col" if is_set(tag, "hidden")? => {
                     let (first, last) = (number::<usize>(tag, "min")?, number(tag, "max")?);
@@ -84,11 +123,18 @@ fn of_sheet(archive: &mut Archive<'_>, part: &str, has_placeholders: bool) -> Re
                 }
                 _ => {}
             },
-            Event::Text(text) if cell.is_in_value => cell.is_zero = Some(text.xml10_content() == "0"),
+            Event::Text(text) if cell.is_in_value => {
+                let value = text.xml10_content();
+                let is_struck = |index| workbook.partly_struck.binary_search(&index).is_ok();
+                cell.is_partly_struck = cell.is_shared && value.parse().is_ok_and(is_struck);
+                cell.is_zero = Some(value == "0");
+            }
             Event::End(tag) if tag.local_name().as_ref() == "c" => {
-                let is_missing = cell.is_zero.is_none_or(|is_zero| is_zero && has_placeholders);
+                let is_missing = cell.is_zero.is_none_or(|is_zero| is_zero && workbook.has_placeholders);
                 if cell.has_formula && !cell.is_text && is_missing {
-                    layout.lack_result(row, column)?;
+                    layout.replace(row, column, NOT_CALCULATED)?;
+                } else if cell.is_partly_struck {
+                    layout.replace(row, column, PARTLY_STRUCK)?;
                 }
                 column += 1;
             }
@@ -122,11 +168,8 @@ fn related(
     Ok(from_root.map_or_else(|| format!("{folder}{target}"), str::to_owned))
 }
 
-fn walk(
-    archive: &mut Archive<'_>,
-    part: &str,
-    mut see: impl FnMut(&Event<'_>) -> Result<(), Fault>,
-) -> Result<(), Fault> {
+fn find(archive: &mut Archive<'_>, part: &str) -> Option<usize> {
+    let parts = archive.len();
     // Some programs write paths in another case, or with backslashes.
     let is_part = |at: &usize| {
         let name = archive
@@ -134,9 +177,15 @@ fn walk(
             .map(|entry| String::from_utf8_lossy(entry.name_raw()).replace('\\', "/"));
         name.is_ok_and(|name| name.eq_ignore_ascii_case(part))
     };
-    let at = (0..PARTS_MAX)
-        .find(is_part)
-        .ok_or_else(|| Fault::damaged("a part is missing"))?;
+    (0..parts).find(is_part)
+}
+
+fn walk(
+    archive: &mut Archive<'_>,
+    part: &str,
+    mut see: impl FnMut(&Event<'_>) -> Result<(), Fault>,
+) -> Result<(), Fault> {
+    let at = find(archive, part).ok_or_else(|| Fault::damaged("a part is missing"))?;
     let mut xml = Reader::from_reader(BufReader::new(archive.by_index(at).map_err(Fault::damaged)?));
     let config = xml.config_mut();
     (config.expand_empty_elements, config.check_end_names) = (true, false);

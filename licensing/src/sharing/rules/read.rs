@@ -40,15 +40,16 @@ impl Ledger {
 
     /// What a license has of a counter now: its seat limit, or the amount of a unit with its additions.
     pub fn amount(&self, license: LicenseId, counter: &Counter) -> u32 {
-        let mut amounts = self
-            .catalogue
-            .terms(license)
-            .into_iter()
-            .flat_map(|terms| self.amounts_of(terms));
+        let mut amounts = self.amounts(license);
         amounts.find(|(own, _)| own == counter).map_or(0, |(_, amount)| amount)
     }
 
     /// Like [`Self::amount`], for all counters in their order.
+    pub fn amounts(&self, license: LicenseId) -> impl Iterator<Item = (Counter, u32)> {
+        let terms = self.catalogue.terms(license);
+        terms.into_iter().flat_map(|terms| self.amounts_of(terms))
+    }
+
     pub(crate) fn amounts_of(&self, terms: Terms<'_>) -> impl Iterator<Item = (Counter, u32)> + use<'_> {
         let row = self.sharing.licenses.get(terms.license.id);
         let units = self

@@ -244,7 +244,7 @@ class Studio : public QMainWindow {
     void about() {
         QStringList lines{"Studio 1.0", summary()};
         if (const auto license = seat_ ? seat_->license() : std::nullopt; license && !seat_->is_trial()) {
-            if (license->seats && license->seats_in_use) {
+            if (license->seats && *license->seats < 10'000'000 && license->seats_in_use) {
                 lines << QString("%1 of %2 in use.").arg(*license->seats_in_use).arg(*license->seats);
             }
             if (license->key_hint) {

@@ -319,7 +319,7 @@ class SeatLimitReached(LimitReached):
     """Every seat of the license is in use. Its subclasses are the other reasons why a license is full."""
 
     default_code = "SEAT_LIMIT_REACHED"
-    default_remedy = "Close the application on another device, or buy more seats."
+    default_remedy = "Free a seat on another computer, or buy more seats."
 
 
 class UnitLimitReached(SeatLimitReached):
@@ -388,7 +388,7 @@ class LicenseExpired(LicenseRefused):
     """The license has expired."""
 
     default_code = "LICENSE_EXPIRED"
-    default_remedy = "Renew the license."
+    default_remedy = "Renew the license, or buy one after a trial."
 
 
 class LicenseNotStarted(LicenseRefused):

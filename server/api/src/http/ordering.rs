@@ -24,14 +24,15 @@ impl Ordering {
             (sort, Order::Asc) => format!("{sort}a~"),
             (sort, Order::Desc) => format!("{sort}d~"),
         };
-        if let Some(cursor) = cursor
-            && let Some(end) = cursor.find('~')
-            && cursor.drain(..=end).as_str() != mark
-        {
+        let is_written = api.cluster().ledger(|ledger| ledger.supports(Feature::SortedCursors));
+        let is_of_other_order = |cursor: &mut String| match cursor.find('~') {
+            Some(end) => cursor.drain(..=end).as_str() != mark,
+            None => is_written && !mark.is_empty(),
+        };
+        if cursor.as_mut().is_some_and(is_of_other_order) {
             let problem = "not a cursor of this list in this order; send the same `sort` and `order` with each page";
             return Err(ApiError::field("cursor", problem));
         }
-        let is_written = api.cluster().ledger(|ledger| ledger.supports(Feature::SortedCursors));
         Ok(Self { mark, is_written })
     }
 

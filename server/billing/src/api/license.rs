@@ -104,7 +104,7 @@ impl LicenseBilling {
                     .as_ref()
                     .is_some_and(|record| !record.is_final() && record.cancel_at.is_none()),
                 can_buy: can_buy(ledger, license),
-                offer: offer.and_then(|offer| OfferView::of(ledger, offer)),
+                offer: offer.and_then(|offer| OfferView::of(api, ledger, offer)),
                 payments: payments
                     .into_iter()
                     .map(|payment| PaymentView::of(ledger, payment))

@@ -18,8 +18,10 @@ use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
 use usher_api::http::text::{Handle, Name};
 use usher_licenses::catalogue::archive::is_archived;
+use usher_licenses::catalogue::license_status::Status;
 use usher_licenses::catalogue::plans::named;
 use usher_licenses::catalogue::seat_kind::SeatKind;
+use usher_licenses::catalogue::trial_key;
 use usher_node::documents::{self, Transaction};
 use utoipa::{IntoParams, ToSchema};
 
@@ -76,7 +78,7 @@ pub(crate) struct OfferView {
 }
 
 impl OfferView {
-    pub(super) fn of(ledger: &Ledger, offer: Offer) -> Option<Self> {
+    pub(super) fn of(api: &Api, ledger: &Ledger, offer: Offer) -> Option<Self> {
         let plan = ledger.plan(offer.plan)?;
         let product = ledger.product(plan.product)?;
         let stripe = Settings::of(ledger);
@@ -84,7 +86,9 @@ impl OfferView {
         let plans = ledger.plans(None).filter(|other| other.product == product.id);
         let trials = plans.filter_map(|other| {
             let trial = ledger.activation_terms(other.id)?.trial?;
-            (!is_archived(ledger, other.id)).then_some((other.created_at, trial))
+            let license = trial_key::license_of(api.lookup(), ledger, other.id)?;
+            (!is_archived(ledger, other.id) && Status::of(ledger, license) == Status::Active)
+                .then_some((other.created_at, trial))
         });
         Some(Self {
             test_mode: !offer.prices.is_empty() && stripe.api_key.is_some() && !stripe.live,
@@ -126,7 +130,7 @@ impl OfferView {
 fn shown(api: &Api, plan: id::PlanId) -> Result<Resource<OfferView>, ApiError> {
     let view = api
         .cluster()
-        .ledger(|ledger| OfferView::of(ledger, Offer::of(ledger, plan)));
+        .ledger(|ledger| OfferView::of(&api, ledger, Offer::of(ledger, plan)));
     view.map(Resource::plain).ok_or_else(|| not_found(Kind::Plan))
 }
 
@@ -151,7 +155,7 @@ pub(crate) async fn list_offers(
     let is_current = |ledger: &Ledger, plan| is_sellable(ledger, plan) && !is_archived(ledger, plan);
     let mut items: Vec<_> = offers
         .filter(|offer| api.cluster().ledger(|ledger| is_current(ledger, offer.value.plan)))
-        .filter_map(|offer| api.cluster().ledger(|ledger| OfferView::of(ledger, offer.value)))
+        .filter_map(|offer| api.cluster().ledger(|ledger| OfferView::of(&api, ledger, offer.value)))
         .filter(|offer| query.product.as_deref().is_none_or(|code| code == offer.product_code))
         .collect();
     items.sort_by_cached_key(OfferView::place);

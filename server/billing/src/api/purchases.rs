@@ -68,8 +68,13 @@ pub(crate) async fn start_purchase(
         require_sellable(&buying.api, "plan_id", plan)?;
     }
     if buying.request.value.buys == Buys::License {
-        let cluster = buying.api.cluster();
-        cluster.ledger(|ledger| require_current(ledger, "plan_id", plan))?;
+        buying.api.cluster().ledger(|ledger| {
+            let continued = buying.request.value.license_id.and_then(|id| ledger.license(id.0));
+            if continued.is_some_and(|license| license.plan == plan) {
+                return Ok(());
+            }
+            require_current(ledger, "plan_id", plan)
+        })?;
     }
     let purchase = match kind {
         OfferKind::NotForSale => {

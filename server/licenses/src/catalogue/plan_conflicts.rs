@@ -1,10 +1,14 @@
 //! Settings of a request that do not go together with the rest of their plan.
 
-use licensing::catalogue::{OfflineMode, PlanSettings, PlanTerms};
+use licensing::catalogue::{OfflineMode, Plan};
+use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
 use serde_json::{Map, Value};
 use usher_api::FieldError;
+use usher_api::counting::LicenseKind;
 use usher_api::http::problem::ApiError;
+
+use super::archive::is_archived;
 
 /// The settings that can make another one invalid.
 const CAUSES: [(&str, &[&str]); 8] = [
@@ -39,7 +43,7 @@ const OF_SESSIONS: [&str; 6] = [
 ];
 
 /// The settings of activations that a trial does not use.
-const NOT_OF_TRIALS: [&str; 3] = ["moves", "moves_period_seconds", "list_machines"];
+const NOT_OF_TRIALS: [&str; 4] = ["free_after_seconds", "moves", "moves_period_seconds", "list_machines"];
 
 /// The members of a request.
 pub(super) struct Given(Map<String, Value>);
@@ -62,8 +66,20 @@ impl Given {
         rejection.into()
     }
 
-    /// The given settings that have no effect on this plan. Earlier releases accept them, so they are no error.
-    pub(super) fn warnings(&self, terms: &PlanTerms, settings: &PlanSettings) -> Vec<FieldError> {
+    /// The given settings that have no effect on this plan. Earlier releases accept them, so they are no error. Also
+    /// those that affect more than the caller may expect.
+    pub(super) fn warnings(&self, ledger: &Ledger, plan: &Plan) -> Vec<FieldError> {
+        let (terms, settings) = (&plan.terms, ledger.plan_settings(plan.id));
+        let is_other_trial = |other: &Plan| {
+            let is_trial = LicenseKind::of(ledger, other.id) == LicenseKind::Trial;
+            is_trial && other.product == plan.product && other.id != plan.id && !is_archived(ledger, other.id)
+        };
+        let (is_new, needs_use) = (
+            plan.version == 1,
+            ledger
+                .unit_terms(plan.id)
+                .is_some_and(|units| units.default_use.is_none()),
+        );
         let is_trial = settings.activation.is_some_and(|terms| terms.trial.is_some());
         let problem = |field: &str| {
             Some(match settings.activation {
@@ -74,6 +90,12 @@ impl Given {
                 Some(_) if is_trial && NOT_OF_TRIALS.contains(&field) => "has no effect on a trial",
                 None if terms.offline == OfflineMode::Strict && field == "grace_seconds" => {
                     "has no effect while `offline` is strict"
+                }
+                Some(_) if field == "trial_seconds" && is_new && ledger.plans(None).any(is_other_trial) => {
+                    "makes a second trial of this product; the product file and the shop now have this one"
+                }
+                None if field == "units" && needs_use && !is_new => {
+                    "refuses every start that names no units; give `default_use` if applications do not name them yet"
                 }
                 _ => return None,
             })

@@ -35,7 +35,7 @@ macro_rules! plan_fields {
                 "How long a session lives without a heartbeat [default: 6m, or enough for --heartbeat]";
 
             /// How often a client should send a heartbeat. Must be shorter than the ttl, with time for a retry. Default
-            /// for a new plan: 300, or three quarters of `ttl_seconds` if that is shorter.
+            /// for a new plan: 300, or what fits into a shorter `ttl_seconds`.
             #[schema(minimum = 1, maximum = 2_221_658)]
             heartbeat_seconds: Option<u64> => TERMS, "heartbeat" Syntax::Time,
                 "The interval between heartbeats [default: 5m, or 3/4 of a shorter --ttl]";

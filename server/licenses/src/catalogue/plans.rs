@@ -66,7 +66,7 @@ pub(crate) struct Plan {
     /// That key. Missing if a release before 0.4.0 or an import has made it.
     #[serde(skip_serializing_if = "Option::is_none")]
     trial_key: Option<String>,
-    /// After a creation or a change: the settings of the request that have no effect on this plan. Missing if there are none.
+    /// After a creation or a change: the settings of the request that have no effect on this plan, or a surprising one. Missing if there are none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<FieldError>,
     #[serde(flatten)]
@@ -298,7 +298,7 @@ pub fn plan_of_request(ledger: &Ledger, plan: &Handle) -> Result<PlanId, ApiErro
 fn shown(api: &Api, id: PlanId, given: Option<&Given>) -> Result<Resource<Plan>, ApiError> {
     let plan = api.cluster().ledger(|ledger| {
         let row = ledger.plan(id)?;
-        let warnings = given.map(|given| given.warnings(&row.terms, ledger.plan_settings(id)));
+        let warnings = given.map(|given| given.warnings(ledger, row));
         Some(Plan {
             warnings: warnings.unwrap_or_default(),
             ..Plan::of(api, ledger, row)

@@ -45,7 +45,8 @@ fn own_license(lookup: &LookupKey, plan: PlanId) -> LicenseId {
     LicenseId::from_bytes(derive(lookup, "trial license", plan.as_bytes(), ""))
 }
 
-/// The license of a trial plan that is not revoked: the one that the plan made, or else the newest that has computers.
+/// The license of a trial plan that is not revoked: the one that the plan made, or else the newest that has the same
+/// customer or has computers.
 pub fn license_of<'a>(lookup: &LookupKey, ledger: &'a Ledger, plan: PlanId) -> Option<&'a License> {
     if LicenseKind::of(ledger, plan) != LicenseKind::Trial {
         return None;
@@ -54,13 +55,16 @@ pub fn license_of<'a>(lookup: &LookupKey, ledger: &'a Ledger, plan: PlanId) -> O
         let license = ledger.license(id).filter(|license| license.plan == plan)?;
         (!matches!(license.status, LicenseStatus::Revoked { .. })).then_some(license)
     };
-    let in_use = || {
-        ledger
-            .trial_licenses()
-            .filter_map(standing)
-            .max_by_key(|license| license.created_at)
+    let own = own_license(lookup, plan);
+    let others = || {
+        let beside = ledger
+            .license(own)
+            .into_iter()
+            .flat_map(|own| ledger.licenses_of(own.customer));
+        let all = beside.map(|license| license.id).chain(ledger.trial_licenses());
+        all.filter_map(standing).max_by_key(|license| license.created_at)
     };
-    standing(own_license(lookup, plan)).or_else(in_use)
+    standing(own).or_else(others)
 }
 
 /// The key for a product's file: that of its newest trial plan which is not archived.
@@ -77,7 +81,10 @@ pub(crate) async fn make(steps: &Steps<'_>, plan: PlanId) -> Result<(), ApiError
     let (api, lookup) = (steps.api, steps.api.lookup());
     let commands = api.cluster().ledger(|ledger| {
         let is_trial = LicenseKind::of(ledger, plan) == LicenseKind::Trial;
-        if !is_trial || ledger.licenses(None).any(|license| license.plan == plan) {
+        if !is_trial
+            || ledger.license(own_license(lookup, plan)).is_some()
+            || ledger.licenses(None).any(|license| license.plan == plan)
+        {
             return None;
         }
         let (id, product) = (own_license(lookup, plan), ledger.product(ledger.plan(plan)?.product)?);

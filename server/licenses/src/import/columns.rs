@@ -102,7 +102,9 @@ impl Columns {
                 .chain(chosen.iter().flatten().copied());
             all.any(|field| fields.contains(&field))
         };
-        let (has_email, has_customer) = (is_given(&[Field::Email]), is_given(&[Field::Email, Field::Reference]));
+        let is_of_users = table.headings.iter().any(|heading| letters(heading) == "userid");
+        let has_email = is_given(&[Field::Email]);
+        let has_customer = has_email || (is_given(&[Field::Reference]) && !is_of_users);
         let has_full_refunds = table.headings.iter().any(|heading| letters(heading) == "fullyrefunded");
         for (at, (field, rank)) in known {
             let field = match &*letters(&table.headings[at]) {

@@ -52,27 +52,27 @@ const HEADINGS: [(Field, &str, &str); 27] = [
     (
         Field::Customer,
         "Customer, customer name",
-        "name, full name, licensee, client, client name, buyer name, contact name, kunde",
+        "name, full name, licensee, client, client name, buyer name, contact name, user name, kunde",
     ),
     (
         Field::Company,
         "Company",
-        "company name, organization, organisation, firma",
+        "company name, organization, organisation, company (billing), firma",
     ),
     (
         Field::FirstName,
         "First name",
-        "customer first name, billing first name, given name",
+        "customer first name, billing first name, first name (billing), given name",
     ),
     (
         Field::LastName,
         "Last name",
-        "customer last name, billing last name, surname",
+        "customer last name, billing last name, last name (billing), surname",
     ),
     (
         Field::Email,
         "E-mail, customer email",
-        "email address, customer email address, contact email, purchase email, buyer email, billing email, mail, \
+        "email address, customer email address, contact email, purchase email, buyer email, billing email, email (billing), mail, \
          e-mail-adresse",
     ),
     (
@@ -97,13 +97,13 @@ const HEADINGS: [(Field, &str, &str); 27] = [
         Field::Key,
         "Key, license key, licence key",
         "license code, licence code, serial key, serial number, serial, activation key, activation code, product key, \
-         lizenzschlüssel",
+         secret key, lizenzschlüssel",
     ),
-    (Field::Status, "Status", "license status, licence status"),
+    (Field::Status, "Status", "license status, licence status, order status"),
     (
         Field::Blocked,
         "Blocked, suspended, revoked, disabled, banned, refunded, fully refunded, disputed, dispute won, \
-         access revoked, enabled, license key enabled, active, is active",
+         access revoked, is cancelled, enabled, license key enabled, active, is active",
         "",
     ),
     (
@@ -111,9 +111,9 @@ const HEADINGS: [(Field, &str, &str); 27] = [
         "Seats",
         "activation limit, activations limit, max activations, maximum activations, allowed activations, \
          times activated max, max machines, seat limit, max seats, number of seats, max users, users, computers, devices, \
-         machines, max computers, max devices, device limit, quota",
+         machines, max computers, max devices, device limit, limit activations, quota",
     ),
-    (Field::Quantity, "Quantity", "qty"),
+    (Field::Quantity, "Quantity", "qty, quantity (- refund)"),
     (Field::OwnSeats, "Own seats", ""),
     (Field::Entitlements, "Entitlements", ""),
     (
@@ -142,7 +142,7 @@ const HEADINGS: [(Field, &str, &str); 27] = [
          currency, price, price id, method, source, referrer, store id, variant id, order item id, activation count, \
          activation usage, times activated, instances count, activated urls, license key activation count, sites, \
          key short, status formatted, test mode, created by, updated at, updated by, paddle issued license, \
-         paddle license id, cancel at period end, cancellation date, utm term",
+         paddle license id, cancel at period end, cancellation date, utm term, identifier",
         "",
     ),
 ];
@@ -187,6 +187,14 @@ pub(super) fn may_be_terms(heading: &str) -> bool {
 }
 
 impl Field {
+    /// Whether its values are numbers or dates.
+    pub(super) const fn has_numbers(self) -> bool {
+        matches!(
+            self,
+            Self::Seats | Self::Quantity | Self::OwnSeats | Self::Starts | Self::Ends | Self::UpdatesUntil
+        )
+    }
+
     /// Its heading in usher's own tables.
     pub(super) fn heading(self) -> &'static str {
         let usual = HEADINGS.iter().filter(|(field, ..)| *field == self);

@@ -17,6 +17,12 @@ pub(super) fn read(row: Row<'_>) -> Option<LicenseKey> {
         row.note("The column License is read as your references, and new keys are made. If it has keys, call it Key");
     }
     let key = row.read(Field::Key, parse)?;
+    let is_divided = |text: &str| pasted::trimmed(text).contains([' ', '\r', '\n']);
+    if row.get(Field::Key).is_some_and(is_divided) && key.reveal().contains(|one: char| one.is_ascii_digit()) {
+        row.note(
+            "Some keys have spaces or line breaks. Each cell is read as one key, so check that it has nothing else",
+        );
+    }
     if key.reveal().contains(' ') && !key.reveal().contains(|one: char| one.is_ascii_digit()) {
         row.note("Some keys have spaces and no digit. If they are remarks, anyone can guess them");
     }
@@ -65,23 +71,29 @@ fn parse(text: &str) -> Result<LicenseKey, String> {
 
 /// Whether a cell has several keys, and not one that is wrapped or written in groups.
 fn is_list(text: &str) -> bool {
+    let text = [" / ", " and ", " or ", " & ", ";", "|"]
+        .into_iter()
+        .fold(text.to_owned(), |text, mark| text.replace(mark, ","));
     let pieces: Vec<_> = text
-        .split([',', ';', '|', ' ', '\t', '\r', '\n'])
+        .split([',', '/', ' ', '\t', '\r', '\n'])
         .filter(|piece| !piece.is_empty())
         .collect();
     let is_whole = |piece: &&str| is_plain(piece) && piece.len() >= KEY_CHARS_MIN && piece.trim_matches('-') == *piece;
     let [first, others @ ..] = &pieces[..] else {
         return false;
     };
-    let dashes = |piece: &str| piece.bytes().map(|byte| byte == b'-').collect::<Vec<_>>();
-    let is_repeated = (first.contains('-') || (16..=40).contains(&first.len()))
-        && others.iter().all(|other| dashes(other) == dashes(first));
-    let is_separated = text.contains([',', ';', '|']) && text.contains(|one: char| one.is_ascii_digit());
+    let groups = |piece: &str| piece.split(['-', '_']).map(str::len).collect::<Vec<_>>();
+    let shape = groups(first);
+    // Long keys are wrapped into longer lines, and their groups are shorter.
+    let is_repeated =
+        (shape.len() > 1 || (10..=40).contains(&first.len())) && others.iter().all(|other| groups(other) == shape);
+    let is_separated = text.contains(',') && text.contains(|one: char| one.is_ascii_digit());
     !others.is_empty() && pieces.iter().all(is_whole) && (is_repeated || is_separated)
 }
 
 fn is_plain(text: &str) -> bool {
-    text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+    text.bytes()
+        .all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte))
 }
 
 fn looks_like_key(text: &str) -> bool {

@@ -14,7 +14,7 @@ pub(super) fn leave_out(rows: &mut Vec<Row<'_>>, plans: &Plans) {
         .filter_map(|row| Some((row.get(Field::Product)?, row.get(Field::Plan))))
         .collect();
     let is_other = |(product, plan): &(&str, Option<&str>)| {
-        let has_plan = || plan.is_some_and(|plan| plans.find(None, plan).is_ok());
+        let has_plan = || plan.is_some_and(|plan| plan.contains(':') && plans.find(None, plan).is_ok());
         !with_keys.is_empty() && !with_keys.contains(product) && plans.sold_as(product).is_empty() && !has_plan()
     };
     let others: BTreeSet<_> = names.into_iter().filter(is_other).collect();

@@ -33,7 +33,13 @@ pub(super) fn read(api: &Api, mut request: ImportRequest) -> Result<(ImportPrevi
         .transpose()
         .map_err(|problem| ApiError::field("plan", problem))?;
     if let (Some(sheet), [_, _, ..], None) = (&table.sheet, &table.sheets[..], &request.sheet) {
-        findings.note_value("Only one sheet of the workbook is read", sheet);
+        for other in table.sheets.iter().filter(|other| *other != sheet) {
+            findings.note_value(&format!("Only the sheet {sheet} is read, and not"), other);
+        }
+    }
+    if table.strikes_by_rule {
+        let note = "The workbook strikes text through by a rule, and such rows are read too. Check the sheet";
+        findings.note_value(note, table.sheet.as_deref().unwrap_or_default());
     }
     let findings = RefCell::new(findings);
     let sheet = Sheet {

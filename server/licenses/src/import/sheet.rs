@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::ops::Deref;
 
 use serde::de::{DeserializeOwned, value};
-use spreadsheet::{NOT_CALCULATED, Table, is_error, is_rounded, letters};
+use spreadsheet::{NOT_CALCULATED, PARTLY_STRUCK, Table, is_error, is_rounded, letters};
 use usher_node::email;
 
 use super::columns::Columns;
@@ -78,7 +78,17 @@ impl<'a> Row<'a> {
     /// The text of a cell. `None` if it is empty, also in the words of a database.
     pub(super) fn get(self, field: Field) -> Option<&'a str> {
         let text = self.cells.get(self.sheet.columns.place(field)?);
-        text.filter(|text| !["NULL", "null", "\\N"].contains(text))
+        let text = text.filter(|text| !["NULL", "null", "\\N"].contains(text))?;
+        if !field.has_numbers() {
+            return Some(text);
+        }
+        // An apostrophe keeps a spreadsheet from converting a value.
+        Some(text.strip_prefix('\'').unwrap_or(text))
+    }
+
+    /// The text in any column.
+    pub(super) fn cell(self, at: usize) -> Option<&'a str> {
+        self.cells.get(at)
     }
 
     /// The headings and values of a field with several columns.
@@ -97,6 +107,8 @@ impl<'a> Row<'a> {
                 "the workbook has no result for its formula; open it in a spreadsheet, calculate it and save it"
                     .to_owned(),
             )
+        } else if text == PARTLY_STRUCK {
+            Err("a part of it is struck through; delete that part".to_owned())
         } else if is_error(text) {
             let text = pasted::excerpt(text);
             Err(format!(

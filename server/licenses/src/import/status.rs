@@ -14,6 +14,8 @@ pub(super) enum Status {
     Active,
     /// In shops, a valid key that is not in use yet.
     Inactive,
+    /// A key that is not in use yet, or an order that is not paid yet.
+    Pending,
     NotStarted,
     Expired,
     /// It is not renewed, but can be used until its end.
@@ -21,13 +23,14 @@ pub(super) enum Status {
     Blocked,
 }
 
-const WORDS: [(Status, &str); 6] = [
+const WORDS: [(Status, &str); 7] = [
     (
         Status::Active,
         "active activated valid enabled expiring overdue sold delivered issued paid complete completed trial trialing \
-         unused notactivated granted pending aktiv",
+         unused notactivated granted processing aktiv",
     ),
     (Status::Inactive, "inactive"),
+    (Status::Pending, "pending"),
     (Status::NotStarted, "notstarted"),
     (Status::Expired, "expired ended lapsed abgelaufen"),
     (Status::Cancelled, "cancelled canceled gekündigt"),
@@ -40,10 +43,14 @@ const WORDS: [(Status, &str); 6] = [
 /// The headings of [`Field::Blocked`] under which yes means that a license works.
 const ALLOWING: [&str; 4] = ["enabled", "licensekeyenabled", "active", "isactive"];
 
+const UNPAID: [&str; 4] = ["testmode", "test", "freetrialpurchase", "preorderauthorization"];
+
 /// Reads the status in the rows of one table.
 pub(super) struct Reader {
     /// The columns such as `Active` that have only yes and empty cells. There, an empty cell means no.
     marked: BTreeSet<String>,
+    /// The headings and places of the ignored columns that mark tests and orders without a payment.
+    unpaid: Vec<(String, usize)>,
 }
 
 impl Reader {
@@ -57,7 +64,14 @@ impl Reader {
         let marked = only_yes
             .into_iter()
             .filter(|heading| ALLOWING.contains(&&*letters(heading)));
+        let headings = rows
+            .first()
+            .into_iter()
+            .flat_map(|row| row.sheet.table.headings.iter().cloned().zip(0..));
         Self {
+            unpaid: headings
+                .filter(|(heading, _)| UNPAID.contains(&&*letters(heading)))
+                .collect(),
             marked: marked.map(str::to_owned).collect(),
         }
     }
@@ -69,6 +83,7 @@ impl Reader {
             let found = WORDS
                 .iter()
                 .find(|(_, words)| words.split(' ').any(|known| known == word));
+            let found = found.filter(|(status, _)| *status != Status::Pending || row.get(Field::Key).is_some());
             found.map(|(status, _)| *status).ok_or_else(|| {
                 let problem = format!(
                     "{} is unknown; write active, expired, suspended or revoked",
@@ -79,6 +94,13 @@ impl Reader {
                 problem
             })
         });
+        for (heading, _) in self
+            .unpaid
+            .iter()
+            .filter(|(_, at)| row.cell(*at).and_then(yes_or_no) == Some(true))
+        {
+            row.note(&format!("Rows with yes in {heading} may not be paid, but get licenses. To leave them out, give the value the meaning skip"));
+        }
         if self.is_blocked(row) {
             return Some(Status::Blocked);
         }

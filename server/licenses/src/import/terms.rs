@@ -108,10 +108,14 @@ impl<'a> Reader<'a> {
         if is_limit && row.get(field).is_none() {
             row.note("Without a limit, a new license has the seats of its plan. For no limit, write unlimited");
         }
+        if field != Field::Quantity && row.get(Field::Quantity).is_some_and(|quantity| quantity != "1") {
+            row.note("Some rows have seats and a quantity, and the seats are not multiplied");
+        }
         let seats = row.read(field, |text| {
             let is_unlimited =
                 ["unlimited", "nolimit", "infinite", "uncounted", "unbegrenzt"].contains(&&*letters(text));
             match self.numbers.whole(text).map(u32::try_from) {
+                _ if is_blank(text) => Ok(Edit::default()),
                 _ if text.eq_ignore_ascii_case("plan") => Ok(Edit::Clear),
                 _ if is_unlimited || ["-1", "∞"].contains(&text) => Ok(Edit::Set(UNLIMITED)),
                 Some(Ok(0)) if is_limit => {
@@ -172,6 +176,9 @@ impl<'a> Reader<'a> {
                 row.refuse(Field::Starts, "missing, but the status is not started; give the start");
             }
             Some(Status::Cancelled) if end.is_some() => row.note("Cancelled licenses can be used until their end"),
+            Some(Status::Pending) => {
+                row.note("Pending keys are read as valid. If they are not paid, give the value the meaning skip")
+            }
             Some(Status::Inactive) => row.note("Inactive licenses are read as valid, but not yet in use"),
             _ => {}
         }

@@ -105,6 +105,12 @@ impl<'a> Wanted<'a> {
             Some(((stored.id, field), stored.customer, stored.plan))
         });
         let (user, own) = (row.address(Field::User), row.text::<Reference>(Field::License));
+        // Releases before 0.4.0 gave a gift to its buyer.
+        let said = if row.get(Field::Recipient).is_some() && stored.is_some() {
+            Said::default()
+        } else {
+            said
+        };
         let customer = self
             .customers
             .find(api, row, said, stored.map(|(_, customer, _)| customer));
@@ -295,7 +301,7 @@ fn add_row<'a>(license: &mut License<'a>, next: License<'a>) {
         }
         (_, LicenseName::None) => row.refuse(
             Field::Plan,
-            format!("row {first} has a license of this customer and plan too; give each its own reference in a column License"),
+            format!("row {first} has a license of this customer and plan too; give each its own reference, such as its order number, in a column License"),
         ),
     }
 }

@@ -14,7 +14,7 @@ use serde::Serialize;
 use tokio::task::coop::consume_budget;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
-use usher_api::counting::{Count, LicenseKind, Total, Totals};
+use usher_api::counting::{Count, Total, Totals};
 use usher_api::http::extract::NoQuery;
 use usher_api::http::id::{self, Id};
 use usher_api::http::page::ROWS_PER_LOCK;
@@ -141,7 +141,12 @@ impl Gathered {
         let figures = self.products.entry(plan.product).or_default();
         figures.licenses += 1;
         let is_active = Status::of(ledger, license) == Status::Active;
-        for count in is_active.then(|| Count::all(ledger, license)).iter().flatten() {
+        let counts = if is_active {
+            Count::all(ledger, license)
+        } else {
+            Vec::new()
+        };
+        for count in &counts {
             figures.sums.add(count);
             self.totals.add(count);
         }
@@ -161,9 +166,7 @@ impl Gathered {
             self.updates_ending.extend(until.map(|until| (until, license.id)));
             figures.usable += 1;
             figures.limit += u64::from(seats.limit);
-            // Computers and named seats are bought to be taken.
-            let is_shared = LicenseKind::of_seats(ledger, plan.id) == LicenseKind::Floating;
-            figures.full += u64::from(is_shared && Count::scarcest(ledger, license).is_full());
+            figures.full += u64::from(counts.iter().any(|count| count.is_shared() && count.is_full()));
             self.ending.extend(license.expires_at.map(|end| (end, license.id)));
         }
         if let Some(hour) = ledger.usage_open(license.id) {

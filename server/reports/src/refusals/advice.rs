@@ -109,9 +109,7 @@ pub(super) fn for_user(cause: Cause<'_>, now: Option<Now>) -> Vec<String> {
         Cause::TooLarge(unit) => vec![format!("Use fewer {unit}, or ask your license administrator for more.")],
         Cause::UseRequired => steps(&["Update the application, or ask the vendor to give the plan a default use."]),
         Cause::QueueFull => steps(&["Start fewer waiting jobs at the same time."]),
-        Cause::Expired => {
-            steps(&["The license has expired. Ask your license administrator to renew it; the key stays the same."])
-        }
+        Cause::Expired => steps(&["The license has expired. Its page shows how to renew it; the key stays the same."]),
         Cause::TrialEnded => steps(&["Buy a license, and enter its key."]),
         Cause::NotStarted => steps(&["The license has not started yet. Its page shows the first day."]),
         Cause::Suspended => {

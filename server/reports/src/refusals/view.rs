@@ -88,7 +88,7 @@ pub(crate) async fn get_refusal(
     InPath(text): InPath,
 ) -> Result<Resource<RefusalView>, ApiError> {
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
-    let refused = named(file, name(&text)).await?.ok_or_else(not_found)?;
+    let refused = named(&api, file, name(&text)).await?.ok_or_else(not_found)?;
     let is_seen = |ledger: &Ledger| {
         let license = ledger.license(refused.license);
         refused.at >= ledger.kept_from().sessions && license.is_some_and(|license| caller.sees(license.customer))
@@ -142,10 +142,13 @@ pub(crate) async fn get_refusal(
 }
 
 /// The refusal with this id, or whose error had this request id.
-async fn named(file: &StateFile, text: &str) -> Result<Option<Refused>, ApiError> {
+async fn named(api: &Api, file: &StateFile, text: &str) -> Result<Option<Refused>, ApiError> {
     let records = match (text.parse(), text.parse()) {
         (Ok(RefusalNo(index)), _) => file.audit(index..index.saturating_add(1), 1).await,
-        (_, Ok(request)) => file.audit_of_commands(vec![refused_command(request)]).await,
+        (_, Ok(request)) => {
+            file.audit_of_commands(vec![refused_command(api.lookup(), request)])
+                .await
+        }
         (Err(_), Err(_)) => return Ok(None),
     };
     let records = records.map_err(ApiError::internal)?;

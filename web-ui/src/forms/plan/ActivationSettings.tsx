@@ -19,7 +19,7 @@ export function OfflineFor({ form }: { form: Form }) {
     <Stack gap={6}>
       <NumberInput
         label="Works offline for"
-        description="After its last check with this server"
+        description={`After its last check with this server${form.values.kind === 'trial' ? ', at most until the trial ends' : ''}`}
         {...DAYS}
         {...form.getInputProps('offline_days')}
         {...(isForever && { value: '', placeholder: 'forever', disabled: true })}

@@ -5,6 +5,7 @@ import { IconCheck } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { billing, type Offer } from '../../api/billing';
+import { useAccount } from '../../auth/login';
 import type { BuyChoice } from '../../filters';
 import { includedText } from '../../format/kinds';
 import {
@@ -33,7 +34,12 @@ import { ShopLayout } from './ShopLayout';
 export function Page() {
   const choice = useSearch({ from: '/buy' });
   const query = useQuery(billing.offers);
-  const all = query.data?.items ?? [];
+  const listed = query.data?.items ?? [];
+  // A license of an archived plan can be bought again.
+  const isAdmin = useAccount()?.role === 'member-admin';
+  const own = useQuery({ ...billing.ofLicense(choice.license ?? ''), enabled: isAdmin && Boolean(choice.license) }).data
+    ?.offer;
+  const all = own && !listed.some(({ plan_id }) => plan_id === own.plan_id) ? [...listed, own] : listed;
   const ofProduct = all.filter(({ product_code }) => !choice.product || product_code === choice.product);
   const chosen = ofProduct.find(({ plan_code }) => plan_code === choice.plan);
   if (chosen) return <Order key={chosen.plan_id} offer={chosen} />;

@@ -81,7 +81,7 @@ export function useSteps({ all }: Summary, isSite: boolean): Step[] {
     {
       name: 'Make the first sale',
       why: 'Optional: buyers pay with Stripe and get their key by mail.',
-      isDone: Boolean(sales.data?.seats_sold || sales.data?.one_time.licenses),
+      isDone: Boolean(sales.data?.seats_sold || sales.data?.one_time.licenses || sales.data?.one_time.revenue.length),
       form: hasPlan ? { to: '/sales' } : undefined,
       guide: { title: 'How to sell', page: 'selling' },
     },

@@ -4,7 +4,7 @@ import { useQueries, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { type License, queries } from '../../api/queries';
 import { refusals } from '../../api/refusals';
-import { countOf, isFull, kindOf } from '../../format/kinds';
+import { countOf, isFull, kindOf, scarceKind } from '../../format/kinds';
 import { supportLink, useBranding } from '../../shell/branding';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { Status } from '../../ui/Status';
@@ -15,7 +15,7 @@ export function Page() {
   const kinds = licenses.length > 0 ? [...new Set(licenses.map(kindOf))] : (['floating'] as const);
   const all = useQueries({ queries: kinds.map(refusals.help) }).flatMap(({ data }) => data?.items ?? []);
   // Computers and named seats are bought to be taken.
-  const isShared = (license: License) => ['floating', 'units'].includes(kindOf(license));
+  const isShared = (license: License) => ['floating', 'units'].includes(scarceKind(license));
   const full = licenses.filter(
     (license) => license.status === 'active' && isShared(license) && isFull(countOf(license)),
   );

@@ -24,6 +24,7 @@ import { furtherDates, overdueText } from '../../format/license';
 import { attemptCount, quantity } from '../../format/refusal';
 import { countsComputers, isUnlimited } from '../../format/seats';
 import { dateText } from '../../format/time';
+import { UTC } from '../../format/timeZone';
 import { RotateKeyForm } from '../../forms/RotateKeyForm';
 import { PeakChart, refusedAttempts } from '../../plots/PeakChart';
 import { BorrowedSeats, hasLoans } from '../../seats/BorrowedSeats';
@@ -120,6 +121,7 @@ function Shown({ license }: { license: License }) {
           )}
         </Callout>
       )}
+      {!why && <EndedUpdates license={license} isAdmin={isAdmin} />}
       {license.status !== 'revoked' && (
         <Panel title="Get started">
           <GetStarted license={license} />
@@ -185,6 +187,22 @@ function Shown({ license }: { license: License }) {
       {dialog === 'key' && <RotateKeyForm license={license} onClose={close} onDone={setKey} />}
       {key && <NewKeyDialog license={license} value={key} onClose={() => setKey(null)} />}
     </PageLayout>
+  );
+}
+
+function EndedUpdates({ license: { id, updates_until: until }, isAdmin }: { license: License; isAdmin: boolean }) {
+  const { open } = useDialog<`updates:${string}`>();
+  const renewal = useQuery({ ...billing.ofLicense(id), enabled: isAdmin }).data?.renewal;
+  if (!until || Date.parse(until) > Date.now()) return null;
+  return (
+    <Callout tone="warn" title={`Your updates ended on ${dateText(until, UTC)}`}>
+      <div>Versions that were released until then keep working.</div>
+      {renewal && (
+        <div>
+          <Button onClick={() => open(`updates:${id}`)}>Get newer versions</Button>
+        </div>
+      )}
+    </Callout>
   );
 }
 

@@ -9,7 +9,7 @@ import { useAccount } from '../../auth/login';
 import { FailedPaymentBanner } from '../../billing/FailedPaymentBanner';
 import { LicenseEnd } from '../../billing/LicenseEnd';
 import { billingText } from '../../format/billing';
-import { countOf, kindOf, shareOf } from '../../format/kinds';
+import { countOf, scarceKind, shareOf } from '../../format/kinds';
 import { waitingTerm } from '../../format/license';
 import { dateText } from '../../format/time';
 import { UTC } from '../../format/timeZone';
@@ -78,7 +78,7 @@ function stateOf(license: License): string {
   const waiting = license.waiting ? `${license.waiting} waiting. ` : '';
   if (limit == null) return waiting;
   if (used < limit) return `${(limit - used).toLocaleString('en')} free. ${waiting}`;
-  return `All are ${{ named: 'assigned', activation: 'activated', floating: 'in use', units: 'in use', trial: 'in use' }[kindOf(license)]}. ${waiting}`;
+  return `All are ${{ named: 'assigned', activation: 'activated', floating: 'in use', units: 'in use', trial: 'in use' }[scarceKind(license)]}. ${waiting}`;
 }
 
 function Card({ license }: { license: License }) {
@@ -125,7 +125,7 @@ function End({ license }: { license: License }) {
   if (!time) return 'Never ends.';
   return (
     <>
-      Ends <EndDate time={time} />.
+      {Date.parse(time) < Date.now() ? 'Ended' : 'Ends'} <EndDate time={time} />.
     </>
   );
 }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use axum::Json as Answer;
 use axum::extract::State;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -174,6 +175,13 @@ pub(super) async fn change_mail_template(
     let mut template = stored.map_or_else(|| Template::unchanged(kind), |stored| stored.value);
     let revision = expected(seen, template.version, revision);
     edit(&mut template, kind, change.subject, change.body)?;
+    for (field, text) in [("subject", &template.subject), ("body", &template.body)] {
+        // An older node would leave these empty.
+        let uses = |variable: &&str| text.as_ref().is_some_and(|text| text.contains(variable));
+        if ["{includes}", "{counted}", "{advice}"].iter().any(uses) {
+            api.require(Feature::AssignmentNotices, field)?;
+        }
+    }
     template.disabled = change.enabled.map_or(template.disabled, |enabled| !enabled);
     template.version += 1;
     let mut transaction = Transaction::default();
