@@ -27,9 +27,12 @@ fn results(ledger: &mut Ledger, at: At, proposal: Proposal) -> (Outcome, Vec<Aud
     (outcome, events.filter(is_compared).collect())
 }
 
-/// Whether version 4 is meant to decide differently: a site's new key spends moves, and a lost endless permit is a ghost.
-fn has_new_rule(ledger: &Ledger, command: &Command) -> bool {
+/// Whether version 4 is meant to decide differently: a site's new key spends moves, and a lost endless permit is a ghost,
+/// like a session that a customer ends.
+fn has_new_rule(ledger: &Ledger, Proposal { actor, command, .. }: &Proposal) -> bool {
+    let is_customers = matches!(actor, Actor::Person(_) | Actor::Token(_)) && !ledger.is_staff(*actor);
     match command {
+        Command::RevokeSession { .. } | Command::UnassignSeat { .. } | Command::ReplaceKey(_) if is_customers => true,
         Command::ReplaceKey(replace) => ledger.site().is_some() && ledger.running_permits(replace.license) > 0,
         Command::CheckPermit(check) => {
             let is_full = ledger
@@ -58,7 +61,7 @@ proptest! {
         results(&mut new, START, proposal(Actor::System, cluster::raise(4)));
         for event in run.events {
             for (at, asked) in caller.proposals(event, &old).into_iter().take(30) {
-                if has_new_rule(&old, &asked.command) {
+                if has_new_rule(&old, &asked) {
                     return Ok(());
                 }
                 let mut newest = asked.clone();

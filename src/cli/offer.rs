@@ -15,6 +15,7 @@ Examples:
   usher plan offer coditect:free --kind free
   usher plan offer coditect:pro --kind subscription --price price_1Monthly --price price_1Yearly
   usher plan offer coditect:home --kind one-time --price price_1Once --updates-days 365 --renewal-price price_1Updates
+  usher plan offer coditect:studio --upgrade-price coditect:home=price_1Upgrade
   usher plan offer coditect:pro")]
 pub(super) struct Offer {
     /// The plan
@@ -35,6 +36,10 @@ pub(super) struct Offer {
     /// A one-time price for a renewal of updates; can be repeated. Replaces all such prices; alone, it removes them
     #[arg(long = "renewal-price", value_name = "ID", num_args = 0..=1)]
     renewal_prices: Option<Vec<String>>,
+
+    /// A one-time price for the owners of another plan; can be repeated. Replaces all such prices; alone, it removes them
+    #[arg(long = "upgrade-price", value_name = "PLAN=ID", num_args = 0..=1, value_parser = upgrade)]
+    upgrades: Option<Vec<Value>>,
 
     /// The length of a trial [default: 14]
     #[arg(long, value_name = "N")]
@@ -65,6 +70,13 @@ pub(super) struct Offer {
     position: Option<u16>,
 }
 
+fn upgrade(text: &str) -> Result<Value, &'static str> {
+    let (plan, price) = text
+        .split_once('=')
+        .ok_or("write PLAN=ID, such as coditect:home=price_1Upgrade")?;
+    Ok(json!({"from_plan": plan, "price": price}))
+}
+
 const KIND: Kind = Kind {
     path: "/plans",
     columns: &[],
@@ -75,6 +87,11 @@ const KIND: Kind = Kind {
         ("updates days", |item| cell(item, "/updates_days")),
         ("renewal prices", |item| {
             joined(&item["renewal_prices"], |price| text(price, "/id"))
+        }),
+        ("upgrade prices", |item| {
+            joined(&item["upgrades"], |upgrade| {
+                format!("{}={}", text(upgrade, "/from_plan"), text(upgrade, "/price/id"))
+            })
         }),
         ("trial days", |item| cell(item, "/trial_days")),
         ("days until due", |item| cell(item, "/days_until_due")),
@@ -119,6 +136,14 @@ fn kept(offer: &Value, kind: &str) -> Value {
             body["prices"] = ids("prices");
             body["renewal_prices"] = ids("renewal_prices");
             body["updates_days"] = offer["updates_days"].clone();
+            // Earlier servers refuse this member.
+            let upgrades = offer["upgrades"].as_array().filter(|upgrades| !upgrades.is_empty());
+            let sent = |upgrade: &Value| json!({"from_plan": upgrade["from_plan"], "price": upgrade["price"]["id"]});
+            set(
+                &mut body,
+                "upgrades",
+                upgrades.map(|all| all.iter().map(sent).collect::<Value>()),
+            );
         }
         _ => {}
     }
@@ -144,6 +169,7 @@ impl Offer {
         }
         set(&mut body, "updates_days", self.updates_days.filter(|days| *days > 0));
         set(&mut body, "renewal_prices", self.renewal_prices);
+        set(&mut body, "upgrades", self.upgrades);
         set(&mut body, "trial_days", self.trial_days);
         set(&mut body, "days_until_due", self.days_until_due);
         set(&mut body, "seats_min", self.seats_min);

@@ -368,7 +368,7 @@ fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
         "ChangePreviewRequest" => json!({"price": "price_1", "seats": 1}),
         "NewOffer" => json!({
             "kind": "trial", "prices": [], "trial_days": 1, "days_until_due": 1, "seats_min": 1, "seats_max": 1,
-            "description": "New", "features": ["GPU"], "position": 1, "updates_days": 1, "renewal_prices": [],
+            "description": "New", "features": ["GPU"], "position": 1, "updates_days": 1, "renewal_prices": [], "upgrades": [],
         }),
         _ => return None,
     })

@@ -75,7 +75,7 @@ def test_a_license_gets_seats_and_updates_and_loses_what_is_returned(vendor: Ven
     assert (updates["buys"], updates["key"]) == ("updates", bought["key"])
     assert shop.terms(license) == ("active", 7, next_year(next_year(now)))
     invoices = shop.buyer.must("GET", f"/licenses/{license}/billing/invoices")["items"]
-    assert [invoice["total"] for invoice in invoices] == [3 * 1900, 4900, 4900]
+    assert [invoice["total"] for invoice in invoices] == [2 * 1900, 4900, 4900]
     billing = shop.buyer.must("GET", f"/licenses/{license}/billing")
     assert (billing["source"], len(billing["payments"]), billing["can_add_seats"]) == ("one_time", 3, False)
     stranger = vendor.admin()
@@ -98,7 +98,7 @@ def test_a_license_gets_seats_and_updates_and_loses_what_is_returned(vendor: Ven
     shop.refund(bought)
     assert shop.terms(license)[:2] == ("expired", 4)
     assert shop.order(buys="seats", license_id=license).status == 409
-    assert shop.mails() == ["ended", "key", "seats_added", "updates_renewed"]
+    assert shop.mails() == ["key", "refunded", "refunded", "seats_added", "updates_renewed"]
     assert shop.buy(license_id=license)["key"] == bought["key"] and shop.terms(license)[:2] == ("active", 3)
 
 

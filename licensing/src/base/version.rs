@@ -119,6 +119,8 @@ features! {
     V4 ArchivedPlans "licenses": "archived plans";
     V4 TrialConversions "licenses": "converted trials without an account are counted";
     V4 SortedCursors "licenses": "a cursor of another order is refused";
+    V4 LaterPurchases "selling and notices": "paid upgrades; seats and updates for imported licenses and for plans that are not for sale; renewals by what was bought";
+    V4 PaymentNotices "selling and notices": "the mail for a refund, and the webhooks for payments";
     V4 AssignmentNotices "selling and notices": "the mail and the webhooks for assigned seats";
     V4 EndsInSteps "limits": "`license end-sessions`; thousands of sessions end in steps, and a job takes its turn without a look at the whole queue";
     V4 CountedPermits "limits": "a customer's new key spends moves, and returned permits are counted";

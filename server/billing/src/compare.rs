@@ -4,7 +4,7 @@
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use licensing::version::Feature;
-use usher_node::documents::{self, Document};
+use usher_node::documents::Document;
 
 use crate::days;
 use crate::offer::{Offer, OfferKind, plan_of};
@@ -30,7 +30,7 @@ pub fn needs_fetch(ledger: &Ledger, listed: &Subscription, full: bool) -> bool {
 
 /// The comparison of one-time payments that follows that of subscriptions, if there can be any.
 pub(crate) fn of_payments(ledger: &Ledger, full: bool) -> Option<Task> {
-    let is_offered = || documents::all::<Offer>(ledger).any(|offer| offer.value.kind == OfferKind::OneTime);
+    let is_offered = || Offer::with_retired(ledger).any(|offer| offer.kind == OfferKind::OneTime);
     let is_needed = full || ledger.documents(Payment::COLLECTION, None).next().is_some() || is_offered();
     (is_needed && ledger.supports(Feature::OneTimePurchases)).then(|| Task::ComparePayments {
         since: (!full).then(|| At::from_ms(ledger.at().ms().saturating_sub(COMPARED.ms()))),

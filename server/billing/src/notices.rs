@@ -5,6 +5,7 @@ use licensing::catalogue::{License, LicenseStatus};
 use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
+use licensing::version::Feature;
 use serde_json::json;
 use usher_node::documents::Transaction;
 use usher_node::encrypted::Encrypted;
@@ -13,6 +14,7 @@ use usher_notices::mail::{self, Mail, Notice};
 use usher_notices::webhooks::{self, Event, EventType};
 
 use crate::offer::Offer;
+use crate::one_time::payment::{Payment, PaymentState};
 use crate::record::{LicenseSource, Record, Sale};
 use crate::settings::OnRefund;
 use crate::wanted::State;
@@ -86,6 +88,58 @@ pub(crate) fn of_change(ledger: &Ledger, transaction: &mut Transaction, before: 
     }
 }
 
+/// Reports that a one-time payment has arrived, or that money went back.
+pub(crate) fn of_payment(ledger: &Ledger, transaction: &mut Transaction, before: Option<&Payment>, now: &Payment) {
+    if !ledger.supports(Feature::PaymentNotices) {
+        return;
+    }
+    let has_arrived = |payment: &Payment| payment.is_kept() || payment.is_returned();
+    let is_new = has_arrived(now) && !before.is_some_and(has_arrived);
+    let is_refund = now.returned > before.map_or(0, |before| before.returned);
+    let license = now.license.map(|id| id.to_string());
+    for (kind, attempt) in [
+        is_new.then_some((EventType::PaymentSucceeded, 0)),
+        is_refund.then_some((EventType::PaymentRefunded, now.returned.unsigned_abs())),
+    ]
+    .into_iter()
+    .flatten()
+    {
+        let data = json!({
+            "payment": now.id, "license": license, "customer": now.order.customer.to_string(), "buys": now.order.buys,
+            "state": now.state, "currency": now.currency, "amount": now.amount, "amount_returned": now.returned,
+        });
+        let object = now.id.clone();
+        webhooks::queue(
+            ledger,
+            transaction,
+            Event {
+                kind,
+                object,
+                attempt,
+                data,
+            },
+        );
+    }
+    if is_refund && let Some(license) = now.license {
+        let action = if now.lost_at.is_some() {
+            "lose_dispute"
+        } else {
+            "refund_payment"
+        };
+        transaction.audit(action, Some(&license.to_string()));
+        if now.state == PaymentState::Refunded {
+            let mail = Mail {
+                customer: now.order.customer,
+                license,
+                object: now.id.clone(),
+                attempt: 0,
+                notice: Notice::Refunded,
+            };
+            mail::queue(ledger, transaction, mail);
+        }
+    }
+}
+
 fn events(before: &Record, now: &Record) -> Vec<EventType> {
     let mut events = Vec::new();
     if before.license.is_none() {
@@ -156,6 +210,7 @@ fn due_reminder(ledger: &Ledger, id: LicenseId) -> Option<Mail> {
             subscription_reminder(&Record::of_license(ledger, id)?, license.expires_at, now)?
         }
         LicenseSource::OneTime => updates_reminder(ledger, license)?,
+        LicenseSource::Manual if sale.is_owned() => updates_reminder(ledger, license)?,
         LicenseSource::Manual | LicenseSource::Free => return None,
     };
     Some(Mail {
@@ -173,7 +228,7 @@ fn updates_reminder(ledger: &Ledger, license: &License) -> Option<(u64, Notice)>
         return None;
     }
     // A shorter period would begin with the reminder.
-    let is_renewable = Offer::of(ledger, license.plan).renewal_days()? > UPDATES_NOTICE_DAYS;
+    let is_renewable = Offer::for_owners(ledger, license.plan).renewal_days()? > UPDATES_NOTICE_DAYS;
     is_renewable.then_some((until.ms(), Notice::UpdatesEnding { until }))
 }
 

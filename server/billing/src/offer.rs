@@ -3,8 +3,9 @@
 use licensing::document::Collection;
 use licensing::id::{DocumentId, PlanId};
 use licensing::ledger::Ledger;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
-use usher_node::documents::{self, Document, Transaction, id_of};
+use usher_node::documents::{self, Document, Stored, Transaction, id_of};
 use usher_people::sign_up::shop::OFFERS;
 use utoipa::ToSchema;
 
@@ -54,6 +55,24 @@ pub(crate) struct Offer {
     /// The prices of a renewal of updates.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) renewal_prices: Vec<Price>,
+    /// The prices of this plan for the owners of others. They exist since cluster version 4.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) upgrades: Vec<Upgrade>,
+}
+
+/// What the owner of another plan pays for each pack.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub(crate) struct Upgrade {
+    pub(crate) from: PlanId,
+    pub(crate) price: Price,
+}
+
+/// The last one-time offer of a plan that is not for sale. Its owners can still buy seats and updates.
+#[derive(Serialize, Deserialize)]
+struct Retired(Offer);
+
+impl Document for Retired {
+    const COLLECTION: Collection = Collection::named("retired_offers");
 }
 
 impl Document for Offer {
@@ -85,18 +104,51 @@ impl Offer {
             position: 0,
             updates_days: None,
             renewal_prices: Vec::new(),
+            upgrades: Vec::new(),
         };
         documents::get(ledger, Self::id(plan)).map_or(none, |stored| stored.value)
     }
 
-    /// Only what is for sale is stored.
+    /// The offer from which a plan's licenses get more seats and updates, also after its sale has ended.
+    pub(crate) fn for_owners(ledger: &Ledger, plan: PlanId) -> Self {
+        documents::get(ledger, Self::id(plan)).map_or_else(
+            || Self::of(ledger, plan),
+            |Stored {
+                 value: Retired(offer), ..
+             }| offer,
+        )
+    }
+
+    /// Those that are for sale, and those that are open only to the owners of their plans.
+    pub(crate) fn with_retired(ledger: &Ledger) -> impl Iterator<Item = Self> + use<> {
+        let retired = documents::all::<Retired>(ledger).map(|stored| stored.value.0);
+        documents::all::<Self>(ledger).map(|stored| stored.value).chain(retired)
+    }
+
+    /// Only what is for sale is stored as an offer.
     pub(crate) fn store(&self, ledger: &Ledger, transaction: &mut Transaction) {
-        let old = documents::get::<Self>(ledger, Self::id(self.plan));
+        let id = Self::id(self.plan);
+        let (old, retired) = (
+            documents::get::<Self>(ledger, id),
+            documents::get::<Retired>(ledger, id),
+        );
         if self.kind != OfferKind::NotForSale {
-            transaction.put(Self::id(self.plan), old.map(|old| old.revision), self);
+            transaction.put(id, old.map(|old| old.revision), self);
+            if let Some(retired) = retired {
+                transaction.delete(&retired);
+            }
         } else if let Some(old) = old {
             transaction.delete(&old);
+            if old.value.kind == OfferKind::OneTime && ledger.supports(Feature::LaterPurchases) {
+                transaction.put(id, retired.map(|retired| retired.revision), &Retired(old.value));
+            }
         }
+    }
+
+    /// The prices of an upgrade from a plan.
+    pub(crate) fn upgrade_prices(&self, from: PlanId) -> Vec<Price> {
+        let own = self.upgrades.iter().filter(|upgrade| upgrade.from == from);
+        own.map(|upgrade| upgrade.price.clone()).collect()
     }
 
     pub(crate) fn price(&self, id: &str) -> Option<&Price> {
@@ -104,7 +156,8 @@ impl Offer {
     }
 
     pub(crate) fn all_prices(&self) -> impl Iterator<Item = &Price> {
-        self.prices.iter().chain(&self.renewal_prices)
+        let upgrades = self.upgrades.iter().map(|upgrade| &upgrade.price);
+        self.prices.iter().chain(&self.renewal_prices).chain(upgrades)
     }
 
     /// The seats that a one-time price buys.

@@ -276,7 +276,7 @@ pub(crate) struct Sale {
     /// cluster version 3.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) purchase: Option<String>,
-    /// The one-time payments for more seats and for updates. They count only with a `purchase`.
+    /// The one-time payments for more seats, updates and upgrades. They count only with a `purchase` or a `base`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) additions: Vec<String>,
     /// The end of updates that is paid for.
@@ -285,6 +285,20 @@ pub(crate) struct Sale {
     /// The end of updates that a person has set since the purchase. No refund goes below it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) updates_given: Option<At>,
+    /// In place of a `purchase`, for a license that was not bought here. It exists since cluster version 4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) base: Option<Base>,
+}
+
+/// What a license had before the first payment for it. No refund takes that away.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Base {
+    pub(crate) plan: PlanId,
+    pub(crate) seats: u32,
+    /// How many times a renewal's price is charged for these seats.
+    pub(crate) packs: u32,
+    /// `None` if it got all updates.
+    pub(crate) updates_until: Option<At>,
 }
 
 impl Document for Sale {
@@ -305,6 +319,7 @@ impl Sale {
             additions: Vec::new(),
             updates_until: None,
             updates_given: None,
+            base: None,
         }
     }
 
@@ -324,6 +339,11 @@ impl Sale {
 
     pub(crate) fn of(ledger: &Ledger, license: LicenseId) -> Option<Stored<Self>> {
         documents::get(ledger, Self::id(license))
+    }
+
+    /// Whether one-time payments decide its terms.
+    pub(crate) const fn is_owned(&self) -> bool {
+        self.purchase.is_some() || self.base.is_some()
     }
 
     /// What its mails are about.

@@ -62,7 +62,7 @@ pub(crate) fn seats_of(ledger: &Ledger, license: &License) -> u32 {
 
 /// The next change that brings a license closer to `terms`. It is noted in `sale`.
 pub(crate) fn next_change(ledger: &Ledger, lookup: &LookupKey, sale: &mut Sale, terms: Terms) -> Option<LicenseChange> {
-    let plan = (sale.plan.replace(terms.plan) != Some(terms.plan)).then_some(terms.plan);
+    let plan_before = sale.plan.replace(terms.plan);
     let seats_before = sale.seats.replace(terms.seats);
     let Some(license) = ledger.license(sale.license) else {
         (sale.end, sale.updates_until) = (Some(terms.end), terms.updates_until);
@@ -71,10 +71,16 @@ pub(crate) fn next_change(ledger: &Ledger, lookup: &LookupKey, sale: &mut Sale, 
     if matches!(license.status, LicenseStatus::Revoked { .. }) {
         return None;
     }
+    // Neither an upgrade nor its return replaces a plan that a person has chosen meanwhile.
+    let was_moved = sale.is_owned() && plan_before.is_some_and(|before| before != license.plan);
+    let plan = (plan_before != Some(terms.plan) && !was_moved).then_some(terms.plan);
     let seats = match seats_before {
-        Some(before) if before == terms.seats => None,
+        // A license without its own number keeps that of its earlier plan.
+        Some(before) if before == terms.seats => {
+            (plan.is_some() && sale.is_owned() && license.seats.is_none()).then(|| seats_of(ledger, license))
+        }
         // Seats that are bought later come on top of those that a person has given.
-        Some(before) if sale.purchase.is_some() => {
+        Some(before) if sale.is_owned() => {
             let sum = (seats_of(ledger, license) + terms.seats).saturating_sub(before);
             Some(sum.clamp(1, LICENSE_SEATS_MAX))
         }

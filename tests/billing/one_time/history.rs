@@ -37,6 +37,7 @@ struct Node {
 pub(crate) struct History {
     pub(crate) watch: Watch,
     chance: Chance,
+    version: ClusterVersion,
     vendor: Vendor,
     stripe: Vec<Model>,
     nodes: Vec<Node>,
@@ -56,10 +57,16 @@ impl History {
             on_dispute: [OnDispute::Flag, OnDispute::Suspend][chance.below(2)],
             ..Policy::default()
         };
+        let version = if seed.is_multiple_of(2) {
+            ClusterVersion::V3
+        } else {
+            ClusterVersion::V4
+        };
         let mut history = Self {
             watch: Watch::new(policy),
             chance,
-            vendor: Vendor::new(ClusterVersion::V3),
+            version,
+            vendor: Vendor::new(version),
             stripe: Vec::new(),
             nodes: Vec::new(),
             licenses: BTreeMap::new(),
@@ -110,6 +117,10 @@ impl History {
             updates_from: None,
             license: None,
             replaces: None,
+            packs: None,
+            base_packs: None,
+            from_plan: None,
+            builds_on: None,
         };
         let chosen = self.chance.below(self.stripe.len().max(1));
         if let Some(license) = self.licenses.get(&chosen).copied() {
@@ -120,8 +131,15 @@ impl History {
                 .any(|new| new.order.replaces.as_ref() == Some(&old.id));
             let can_return = old.order.buys == Buys::License && policy.on_refund != OnRefund::Revoke;
             order.license = Some(license);
+            let is_upgraded = self
+                .stripe
+                .iter()
+                .any(|new| new.order.builds_on.as_ref() == Some(&old.id));
             if can_return && !old.is_valid(policy) && !is_continued {
                 order.replaces = Some(old.id.clone());
+            } else if can_return && old.order.plan != order.plan && self.version == ClusterVersion::V4 && !is_upgraded {
+                (order.buys, order.updates_days, order.seats) = (Buys::Upgrade, None, 0);
+                (order.from_plan, order.builds_on) = (Some(old.order.plan), Some(old.id.clone()));
             } else if self.chance.below(2) == 0 {
                 (order.buys, order.updates_days) = (Buys::Seats, None);
             } else {
@@ -232,7 +250,7 @@ impl History {
     fn restore(&mut self) {
         if self.decided.is_empty() {
             let (now, policy) = (self.vendor.now, self.watch.policy);
-            self.vendor = Vendor::new(ClusterVersion::V3);
+            self.vendor = Vendor::new(self.version);
             self.vendor.wait(now.since(self.vendor.now));
             self.licenses
                 .retain(|payment, _| self.stripe[*payment].is_valid(policy));
@@ -288,10 +306,33 @@ impl History {
         let (bought, policy) = (&self.stripe[purchase], self.watch.policy);
         let mut until: Option<At> = bought.order.updates_days.map(|count| bought.at.after(days(count)));
         let (mut seats, mut is_disputed) = (bought.order.seats, bought.state == PaymentState::Disputed);
+        let is_added = |model: &&Model| model.order.license == Some(id) && model.order.buys != Buys::License;
+        // Each license has at most one upgrade here. The tests of selling have chains.
+        let mut plan = bought.order.plan;
+        for upgrade in self
+            .stripe
+            .iter()
+            .filter(is_added)
+            .filter(|added| added.order.builds_on.as_ref() == Some(&bought.id))
+        {
+            self.watch.reach(
+                if upgrade.is_valid(policy) {
+                    "upgraded"
+                } else {
+                    "upgrade not valid"
+                },
+                true,
+            );
+            if upgrade.is_valid(policy) {
+                (plan, seats) = (upgrade.order.plan, seats + upgrade.order.seats);
+                is_disputed |= upgrade.state == PaymentState::Disputed;
+            }
+        }
         for added in self
             .stripe
             .iter()
-            .filter(|model| model.order.license == Some(id) && model.order.buys != Buys::License)
+            .filter(is_added)
+            .filter(|added| added.order.buys != Buys::Upgrade)
         {
             self.watch.reach("addition returned", added.state == PaymentState::Lost);
             if added.is_valid(policy) {
@@ -320,7 +361,7 @@ impl History {
         self.watch.check(Seats, license.seats == Some(seats));
         self.watch.check(
             Convergence,
-            license.plan == bought.order.plan && ledger.dates(id).updates_until == until,
+            license.plan == plan && ledger.dates(id).updates_until == until,
         );
         let is_blocked = is_disputed && policy.on_dispute == OnDispute::Suspend;
         self.watch.reach("suspended", is_blocked);

@@ -46,10 +46,12 @@ impl Model {
         use PaymentState::{Disputed, Failed, Lost, Paid, Pending, Refunded};
         let money = &mut self.money;
         let left = money.paid - money.refunded - money.lost;
+        // A payment of which less than a tenth is left after a lost dispute counts as lost.
+        let has_parts = left > AMOUNT / 5;
         self.state = match (self.state, chance.below(6)) {
             (Pending, 0 | 1) => Failed,
             (Pending, _) => Paid,
-            (Paid, 0) if left > 1 => {
+            (Paid, 0) if has_parts => {
                 money.refunded += left / 2;
                 Paid
             }
@@ -58,7 +60,7 @@ impl Model {
                 if money.lost > 0 { Lost } else { Refunded }
             }
             (Paid, part @ (3 | 4)) if left > 1 => {
-                money.disputed = if part == 3 { left } else { left / 2 };
+                money.disputed = if part == 3 || !has_parts { left } else { left / 2 };
                 Disputed
             }
             (Disputed, outcome) => {

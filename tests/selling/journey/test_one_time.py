@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from usher_client.testing import hardware
 
 from ..servers import OneNode
-from .shop import Shop, create_account, pay
+from .shop import BUYER, Shop, create_account, pay
 from .tab import DESKTOP, PHONE, Tab
 
 
@@ -110,3 +110,34 @@ def test_from_a_trial_to_renewed_updates(shop: Shop, tab: Tab, computers: Comput
     tab.page.goto(f"{shop.url}/sales")
     tab.sign_in("olga@lumen.example")
     tab.sees("$117 in the last 30 days", "Studio Home: 1 year of updates", "3 more computers", "1 of 1")
+
+    max_plan = {"product": "studio", "seat": "activation", "code": "max", "name": "Max", "seats": 3}
+    plan = shop.usher.must("POST", "/plans", max_plan)
+    price = shop.stripe.add_price("Studio Max", 9900, "once")
+    shop.usher.must("PUT", f"/plans/{plan['id']}/offer", {"kind": "one_time", "prices": [price]})
+    tab.page.goto(f"{shop.url}/products/{plan['product']}?dialog=offer:{plan['id']}")
+    tab.press("Upgrades from other plans")
+    tab.press("New price from Home")
+    tab.fill("Amount of the upgrade", "50")
+    tab.press("Create price at Stripe")
+    expect(tab.dialog.get_by_role("group", name="upgrade from Home").get_by_label("$50 once")).to_be_checked()
+    tab.inspect("upgrade-offer")
+    tab.confirm("Save offer")
+
+    tab.page.context.clear_cookies()
+    tab.page.set_viewport_size(PHONE)
+    tab.page.goto(f"{shop.url}/portal")
+    tab.sign_in(BUYER)
+    tab.press("Upgrade to Max for $100")
+    tab.inspect("phone-upgrade")
+    tab.press("Continue to payment")
+    pay(tab, "Pay")
+    tab.sees("Studio Max is for 6 computers")
+    shop.mailed("payment for the upgrade")
+    assert computers.start("desk", key) == "started"
+
+    first = shop.stripe.call("GET", "/v1/charges", {"limit": 100})["data"][-1]
+    shop.stripe.call("POST", "/v1/refunds", {"charge": first["id"]})
+    tab.follow("Open the license")
+    tab.sees("because its payment of $49 was refunded")
+    tab.inspect("phone-refunded")

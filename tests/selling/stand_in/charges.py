@@ -29,5 +29,12 @@ def close_dispute(store: Store, dispute: Json, won: bool) -> None:
     store.emit("charge.dispute.closed", dispute)
 
 
+def prevent_dispute(store: Store, dispute: Json, case_type: str) -> None:
+    """A `resolution` pays the money back, and a `block` does not."""
+    card = {"brand": "visa", "case_type": case_type, "network_reason_code": None}
+    dispute.update(status="prevented", payment_method_details={"type": "card", "card": card})
+    store.emit("charge.dispute.closed", dispute)
+
+
 def _about(charge: Json) -> Json:
     return {"charge": charge["id"], "currency": charge["currency"], "payment_intent": charge["payment_intent"]}

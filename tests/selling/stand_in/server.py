@@ -131,6 +131,10 @@ class Stripe:
             customer = self.store.get("subscription", subscription)["customer"]
             return str(self.store.all("charge", customer=customer, status="succeeded")[0]["id"])
 
+    def prevent_dispute(self, dispute: str, case_type: str) -> None:
+        with self.lock:
+            charges.prevent_dispute(self.store, self.store.get("dispute", dispute), case_type)
+
     def open_dispute(self, charge: str, amount: int | None = None) -> str:
         with self.lock:
             return str(charges.open_dispute(self.store, self.store.get("charge", charge), amount)["id"])

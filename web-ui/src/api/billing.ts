@@ -11,6 +11,10 @@ export type SubscriptionState = Subscription['state'];
 export type LicenseBilling = Schemas['LicenseBilling'];
 export type BillingSettings = Schemas['BillingSettings'];
 
+/** Whether a customer has paid for a license here, or can buy more for it. */
+export const isBilled = ({ source, payments, renewal, can_add_seats, upgrades }: LicenseBilling) =>
+  source !== 'manual' || payments.length > 0 || Boolean(renewal) || can_add_seats || upgrades?.length > 0;
+
 const readSubscriptions = (cursor?: string, state?: SubscriptionState) =>
   body(api.GET('/api/v1/billing/subscriptions', { params: { query: { limit: PAGE_SIZE, cursor, state } } }));
 
@@ -44,7 +48,7 @@ export const billing = {
     queryOptions({
       queryKey: ['billing', id],
       queryFn: () => body(api.GET('/api/v1/licenses/{id}/billing', { params: { path: { id } } })),
-      refetchInterval: ({ state }) => state.data?.source !== 'manual' && 3000,
+      refetchInterval: ({ state }) => (state.data?.source !== 'manual' || state.data.payments.length > 0) && 3000,
     }),
   /** Read again when `changedAt` of the subscription changes. */
   invoices: (id: string, changedAt: string) =>

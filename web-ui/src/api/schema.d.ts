@@ -3753,10 +3753,10 @@ export interface components {
             website_url?: string | null;
         };
         /**
-         * @description What a purchase is for: a license, or more seats or updates for one that was paid once.
+         * @description What a purchase is for: a license, or more seats, further updates or another plan for one that has no subscription.
          * @enum {string}
          */
-        Buys: "license" | "seats" | "updates";
+        Buys: "license" | "seats" | "updates" | "upgrade";
         /** @description Whether a node can be stopped now. */
         CanStop: {
             can_stop: boolean;
@@ -4888,6 +4888,11 @@ export interface components {
             id: string;
             number?: string | null;
             pdf_url?: string | null;
+            /**
+             * Format: int64
+             * @description What went back of a one-time payment, by refunds and lost disputes.
+             */
+            returned: number;
             /** @description `open`, `paid`, `uncollectible` or `void`. */
             status: string;
             /**
@@ -5068,6 +5073,8 @@ export interface components {
             renewal?: components["schemas"]["UpdatesRenewal"] | null;
             source: components["schemas"]["LicenseSource"];
             subscription?: components["schemas"]["Subscription"] | null;
+            /** @description The plans that it can get for a one-time payment. */
+            upgrades: components["schemas"]["PlanUpgrade"][];
         };
         /**
          * @description Changes to a license. Missing members are not changed. Reducing the seats below the number in use ends no session,
@@ -5407,7 +5414,7 @@ export interface components {
          * @description The kind of a mail.
          * @enum {string}
          */
-        MailKind: "key" | "trial_ending" | "renewal" | "payment_failed" | "cancelled" | "ended" | "license_full" | "invitation" | "sign_up" | "account_exists" | "address_in_use" | "confirmation" | "password_reset" | "ending" | "sign_in" | "purchase_failed" | "seats_added" | "updates_ending" | "updates_renewed" | "seat_assigned";
+        MailKind: "key" | "trial_ending" | "renewal" | "payment_failed" | "cancelled" | "ended" | "license_full" | "invitation" | "sign_up" | "account_exists" | "address_in_use" | "confirmation" | "password_reset" | "ending" | "sign_in" | "purchase_failed" | "seats_added" | "updates_ending" | "updates_renewed" | "seat_assigned" | "upgraded" | "refunded";
         /** @description How mail is sent. */
         MailSettings: {
             health?: components["schemas"]["MailHealth"] | null;
@@ -5743,6 +5750,8 @@ export interface components {
              * @description For `one_time`: the days of updates that a purchase or a renewal buys, 1 to 3,650. By default, updates never end.
              */
             updates_days?: number | null;
+            /** @description For `one_time`: up to 10 prices of upgrades to this plan, each for a pack of the earlier plan. */
+            upgrades?: components["schemas"]["NewUpgradePrice"][];
         };
         /**
          * Format: password
@@ -5923,7 +5932,7 @@ export interface components {
         NewPurchase: {
             /** @description Must be `true` if the offer has `requires_terms`. */
             accept_terms?: boolean;
-            /** @description With an offer of the kind `one_time`, `seats` and `updates` add to `license_id`. The default is `license`. */
+            /** @description With an offer of the kind `one_time`, `seats` and `updates` add to `license_id`, and `upgrade` moves it to the plan. The default is `license`. */
             buys?: components["schemas"]["Buys"];
             customer_id?: components["schemas"]["CustomerId"] | null;
             license_id?: components["schemas"]["LicenseId"] | null;
@@ -6014,6 +6023,13 @@ export interface components {
             /** @description The display name, such as the program that uses the token. */
             name: components["schemas"]["Name"];
             scope: components["schemas"]["Scope"];
+        };
+        /** @description A one-time price for the owners of another plan. */
+        NewUpgradePrice: {
+            /** @description A plan of the same product and kind: its id, or PRODUCT:PLAN. */
+            from_plan: components["schemas"]["Handle"];
+            /** @description The id of the price at Stripe. */
+            price: components["schemas"]["Handle"];
         };
         /** @description The period of a usage report. */
         NewUsageReport: {
@@ -6207,6 +6223,8 @@ export interface components {
              * @description The days of updates that a one-time purchase or a renewal buys; `null` if updates never end.
              */
             updates_days?: number | null;
+            /** @description What the owners of other plans pay for this one, for each pack that they have. */
+            upgrades: components["schemas"]["UpgradePrice"][];
         };
         /**
          * @description How a plan is sold.
@@ -6510,6 +6528,11 @@ export interface components {
                 id: string;
                 number?: string | null;
                 pdf_url?: string | null;
+                /**
+                 * Format: int64
+                 * @description What went back of a one-time payment, by refunds and lost disputes.
+                 */
+                returned: number;
                 /** @description `open`, `paid`, `uncollectible` or `void`. */
                 status: string;
                 /**
@@ -6719,6 +6742,8 @@ export interface components {
                  * @description The days of updates that a one-time purchase or a renewal buys; `null` if updates never end.
                  */
                 updates_days?: number | null;
+                /** @description What the owners of other plans pay for this one, for each pack that they have. */
+                upgrades: components["schemas"]["UpgradePrice"][];
             }[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
             next_cursor?: string | null;
@@ -6759,6 +6784,8 @@ export interface components {
                 license_id?: components["schemas"]["LicenseId"] | null;
                 /** @description When it was charged. */
                 paid_at: components["schemas"]["Timestamp"];
+                /** @description Its id among Stripe's payments; `null` if nothing was charged, or until usher next fetches an older one. */
+                payment_intent?: string | null;
                 plan_id: components["schemas"]["PlanId"];
                 /** @description The names of the product and the plan. */
                 plan_name?: string | null;
@@ -7280,6 +7307,8 @@ export interface components {
             license_id?: components["schemas"]["LicenseId"] | null;
             /** @description When it was charged. */
             paid_at: components["schemas"]["Timestamp"];
+            /** @description Its id among Stripe's payments; `null` if nothing was charged, or until usher next fetches an older one. */
+            payment_intent?: string | null;
             plan_id: components["schemas"]["PlanId"];
             /** @description The names of the product and the plan. */
             plan_name?: string | null;
@@ -7622,6 +7651,22 @@ export interface components {
             units?: {
                 [key: string]: components["schemas"]["PlanUnit"];
             };
+        };
+        /** @description A plan to which a license can be upgraded. It keeps its key, its computers and its updates. */
+        PlanUpgrade: {
+            plan_id: components["schemas"]["PlanId"];
+            plan_name: string;
+            prices: components["schemas"]["Price"][];
+            /**
+             * Format: int32
+             * @description How many times the price is charged.
+             */
+            quantity: number;
+            /**
+             * Format: int32
+             * @description The seats that it adds, if the plan has more.
+             */
+            seats: number;
         };
         /** @description A share of a granted license. */
         Pool: {
@@ -9200,6 +9245,11 @@ export interface components {
             quantity: number;
             updates_until: components["schemas"]["Timestamp"];
         };
+        /** @description The price of an upgrade. */
+        UpgradePrice: {
+            from_plan: components["schemas"]["PlanId"];
+            price: components["schemas"]["Price"];
+        };
         /** @description The progress of an upgrade. */
         UpgradeView: {
             /**
@@ -9458,7 +9508,7 @@ export interface components {
          * @description The type of an event.
          * @enum {string}
          */
-        WebhookEventType: "license.created" | "license.updated" | "license.suspended" | "license.reinstated" | "license.revoked" | "license.expiring_soon" | "license.expired" | "license.seat_limit_reached" | "customer.created" | "customer.updated" | "subscription.created" | "subscription.updated" | "subscription.payment_failed" | "subscription.cancelled" | "subscription.ended" | "ping" | "activation.created" | "activation.ended" | "license.unit_limit_reached" | "seat.assigned" | "seat.unassigned";
+        WebhookEventType: "license.created" | "license.updated" | "license.suspended" | "license.reinstated" | "license.revoked" | "license.expiring_soon" | "license.expired" | "license.seat_limit_reached" | "customer.created" | "customer.updated" | "subscription.created" | "subscription.updated" | "subscription.payment_failed" | "subscription.cancelled" | "subscription.ended" | "ping" | "activation.created" | "activation.ended" | "license.unit_limit_reached" | "seat.assigned" | "seat.unassigned" | "payment.succeeded" | "payment.refunded";
         /** @description The events to send again. */
         WebhookReplay: {
             /** @description Whether events that were delivered are sent again too. Default: false. */

@@ -58,7 +58,7 @@ export function BillingActions({
           </Button>
         )}
         {isBuyer && sold.can_buy && <BuyButton license={license} sold={sold} />}
-        {isBuyer && sold.source === 'one_time' && <OneTimeActions license={license} sold={sold} />}
+        {isBuyer && <OneTimeActions license={license} sold={sold} />}
         {may.pay && sold.can_change && (
           <Button variant="default" onClick={() => open(`seats:${id}`)}>
             Change seats or plan

@@ -20,7 +20,7 @@ const day = (time?: string | null) => (time ? dateText(time) : '–');
 
 export function BillingPanel({ license }: { license: License }) {
   const sold = useQuery(billing.ofLicense(license.id)).data;
-  if (!sold || sold.source === 'manual') return null;
+  if (!sold || (sold.source === 'manual' && sold.payments.length === 0)) return null;
   const { subscription, history } = sold;
   return (
     <Panel
@@ -35,7 +35,9 @@ export function BillingPanel({ license }: { license: License }) {
           <Text size="sm">
             {sold.source === 'one_time'
               ? 'The customer bought this license with a one-time payment.'
-              : `The customer signed up for this ${sold.source} license.`}
+              : sold.source === 'manual'
+                ? 'The customer has bought more for this license.'
+                : `The customer signed up for this ${sold.source} license.`}
           </Text>
         )}
         <BillingActions license={license} sold={sold} />

@@ -24,7 +24,7 @@ export function BuyMoreButton({ license }: { license: License }) {
     </Button>
   );
   if (sold.can_change && status === 'active') return to('/portal/billing', { dialog: `seats:${id}` });
-  if (sold.can_add_seats) return to('/portal/billing', { dialog: `more:${id}` });
+  if (sold.can_add_seats) return to(`/portal/licenses/${id}`, { dialog: `more:${id}` });
   if (sold.subscription && !sold.can_buy) return to('/portal/billing', {}, 'Open Billing');
   const isForSale =
     sold.can_buy &&

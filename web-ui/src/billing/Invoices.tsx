@@ -23,11 +23,16 @@ export function Invoices({ license, changedAt }: { license: string; changedAt: s
             { label: 'Date', cell: ({ created_at }) => dateText(created_at) },
             {
               label: 'Status',
-              cell: ({ status, due_at }) => (
-                <Status tone={status === 'paid' ? 'good' : status === 'open' ? 'warn' : 'quiet'}>
-                  {status === 'open' && due_at ? `due ${dateText(due_at)}` : status}
-                </Status>
-              ),
+              cell: ({ status, due_at, returned, total, currency }) =>
+                returned > 0 ? (
+                  <Status tone="quiet">
+                    {returned < total ? `${money(returned, currency)} refunded` : 'refunded'}
+                  </Status>
+                ) : (
+                  <Status tone={status === 'paid' ? 'good' : status === 'open' ? 'warn' : 'quiet'}>
+                    {status === 'open' && due_at ? `due ${dateText(due_at)}` : status}
+                  </Status>
+                ),
             },
             { label: 'Amount', align: 'right', cell: ({ total, currency }) => money(total, currency) },
             { label: '', align: 'right', cell: ({ pdf_url }) => (pdf_url ? <a href={pdf_url}>PDF</a> : null) },

@@ -4,12 +4,15 @@ import { Anchor, Checkbox, NumberInput, Radio, SimpleGrid, Stack, Text, Textarea
 import { useForm } from '@mantine/form';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
+import { useState } from 'react';
 import { billing, type Offer, type Price } from '../api/billing';
 import { api } from '../api/client';
+import { queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { isOnce, isPaid, priceText } from '../format/price';
 import { seatCount, seatNoun } from '../format/seats';
+import { Disclosure } from '../forms/Disclosure';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
@@ -26,6 +29,11 @@ const toValues = (offer: Offer) => ({
   prices: offer.prices.map(({ id }) => id),
   updates_days: (offer.kind === 'one_time' ? (offer.updates_days ?? '') : 365) as number | '',
   renewal_prices: offer.renewal_prices.map(({ id }) => id),
+  // The ids of the prices, by the earlier plan.
+  upgrades: (offer.upgrades ?? []).reduce<{ [plan: string]: string[] }>(
+    (all, { from_plan, price }) => Object.assign(all, { [from_plan]: [...(all[from_plan] ?? []), price.id] }),
+    {},
+  ),
   trial_days: offer.trial_days ?? 14,
   days_until_due: offer.days_until_due ?? 30,
   seats_min: offer.seats_min,
@@ -37,11 +45,15 @@ const toValues = (offer: Offer) => ({
 
 type Values = ReturnType<typeof toValues>;
 
+const upgradesOf = ({ upgrades }: Pick<Values, 'upgrades'>) =>
+  Object.entries(upgrades).flatMap(([from_plan, prices]) => prices.map((price) => ({ from_plan, price })));
+
 const toBody = ({ kind, prices, ...values }: Values) => ({
   kind,
   ...(isPaid({ kind }) && { prices, seats_min: Number(values.seats_min), seats_max: Number(values.seats_max) }),
   ...(kind === 'one_time' &&
     values.updates_days !== '' && { updates_days: values.updates_days, renewal_prices: values.renewal_prices }),
+  ...(kind === 'one_time' && upgradesOf(values).length > 0 && { upgrades: upgradesOf(values) }),
   ...(kind === 'trial' && { trial_days: Number(values.trial_days) }),
   ...(kind === 'invoice' && { days_until_due: Number(values.days_until_due) }),
   description: values.description.trim() || undefined,
@@ -74,6 +86,11 @@ function Form({ offer, onClose }: { offer: Offer; onClose: () => void }) {
   const { kind } = form.values;
   const isOneTime = kind === 'one_time';
   const pack = seatCount(offer.seats, seatNoun(offer));
+  const [showsUpgrades, setShowsUpgrades] = useState(offer.upgrades?.length > 0);
+  const earlier = (useQuery(queries.allPlans).data?.items ?? []).filter(
+    ({ id, product, kind }) =>
+      product === offer.product_id && kind === offer.license_kind && id !== offer.plan_id && offer.upgrades,
+  );
   const chooseKind = (chosen: string) => {
     // One-time and recurring prices do not mix.
     if ([kind, chosen].includes('one_time')) {
@@ -150,6 +167,46 @@ function Form({ offer, onClose }: { offer: Offer; onClose: () => void }) {
             onDone={({ id }) => form.insertListItem('renewal_prices', id)}
           />
         </>
+      )}
+      {isOneTime && earlier.length > 0 && (
+        <Disclosure isOpen={showsUpgrades} onChange={setShowsUpgrades}>
+          Upgrades from other plans
+        </Disclosure>
+      )}
+      {isOneTime &&
+        showsUpgrades &&
+        earlier.map((plan) => {
+          const chosen = form.values.upgrades[plan.id] ?? [];
+          const choose = (ids: string[]) => form.setFieldValue('upgrades', { ...form.values.upgrades, [plan.id]: ids });
+          return (
+            <Stack key={plan.id} gap="xs">
+              <Checkbox.Group
+                label={`Prices of an upgrade from ${plan.name}`}
+                description={`For each ${seatCount(plan.seats, seatNoun(plan))} that the customer has bought.`}
+                value={chosen}
+                onChange={choose}
+              >
+                <Stack gap="xs" my="xs">
+                  <Prices
+                    offer={offer}
+                    stored={offer.upgrades.filter(({ from_plan }) => from_plan === plan.id).map(({ price }) => price)}
+                    once
+                  />
+                </Stack>
+              </Checkbox.Group>
+              <NewPrice
+                plan={offer.plan_id}
+                name={`New price from ${plan.name}`}
+                once="Amount of the upgrade"
+                onDone={({ id }) => choose([...chosen, id])}
+              />
+            </Stack>
+          );
+        })}
+      {kind === 'not_for_sale' && offer.kind === 'one_time' && (
+        <Text size="sm">
+          Its owners can still add to their licenses and renew their updates, at the present prices.
+        </Text>
       )}
       {kind !== 'not_for_sale' && (
         <>

@@ -1,4 +1,4 @@
-// For a customer's admin: more seats and further updates for a license that was paid once.
+// For a customer's admin: more seats, further updates and upgrades for a license without a subscription.
 import { Button, NativeSelect, Text } from '@mantine/core';
 import { type ReactNode, useState } from 'react';
 import type { LicenseBilling, Offer, Price } from '../api/billing';
@@ -6,7 +6,7 @@ import { api, type Schemas } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { amountOf, choosePrice, money } from '../format/price';
-import { seatCount, seatNoun } from '../format/seats';
+import { isUnlimited, seatCount, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { FormDialog } from '../ui/FormDialog';
@@ -20,9 +20,8 @@ export function OneTimeActions({ license, sold }: { license: License; sold: Lice
   const { id } = license;
   const { dialog, open, close } = useDialog<`${'more' | 'updates'}:${string}`>();
   const { offer } = sold;
-  if (!offer) return null;
   const wish = { currency: sold.payments[0]?.currency };
-  const [price, renewalPrice] = [offer.prices, offer.renewal_prices].map((prices) => choosePrice(prices, wish));
+  const [price, renewalPrice] = [offer?.prices, offer?.renewal_prices].map((prices) => choosePrice(prices ?? [], wish));
   const { renewal } = sold;
   return (
     <>
@@ -36,7 +35,12 @@ export function OneTimeActions({ license, sold }: { license: License; sold: Lice
           Add {seatNoun(license)}s
         </Button>
       )}
-      {dialog === `more:${id}` && price && <MoreSeats license={license} offer={offer} price={price} onClose={close} />}
+      {sold.upgrades?.map((upgrade) => (
+        <Upgrade key={upgrade.plan_id} license={license} upgrade={upgrade} price={choosePrice(upgrade.prices, wish)} />
+      ))}
+      {dialog === `more:${id}` && offer && price && (
+        <MoreSeats license={license} offer={offer} price={price} onClose={close} />
+      )}
       {dialog === `updates:${id}` && renewal && renewalPrice && (
         <Payment
           title="Renew updates"
@@ -48,6 +52,33 @@ export function OneTimeActions({ license, sold }: { license: License; sold: Lice
           onClose={close}
         >
           <Text size="sm">The versions that you already have keep working, also if you do not renew.</Text>
+        </Payment>
+      )}
+    </>
+  );
+}
+
+function Upgrade({ license, upgrade, price }: { license: License; upgrade: Schemas['PlanUpgrade']; price?: Price }) {
+  const { plan_id, plan_name, quantity, seats } = upgrade;
+  const { dialog, open, close } = useDialog<`upgrade:${string}`>();
+  const name = `upgrade:${license.id}:${plan_id}` as const;
+  if (!price) return null;
+  return (
+    <>
+      <Button variant="default" onClick={() => open(name)}>
+        Upgrade to {plan_name} for {money(amountOf(price, quantity), price.currency)}
+      </Button>
+      {dialog === name && (
+        <Payment
+          title={`Upgrade to ${plan_name}`}
+          license={license}
+          order={{ buys: 'upgrade', plan_id }}
+          line={`From ${license.plan.name} to ${plan_name}${seats > 0 && !isUnlimited(seats + license.seats.limit) ? `, with ${seatCount(seats, `more ${seatNoun(license)}`)}` : ''}`}
+          price={price}
+          quantity={quantity}
+          onClose={close}
+        >
+          <Text size="sm">Your installations and the end of your updates stay as they are.</Text>
         </Payment>
       )}
     </>
@@ -83,7 +114,7 @@ function MoreSeats({ offer, ...props }: { license: License; offer: Offer; price:
 function Payment(props: {
   title: string;
   license: License;
-  order: Pick<Schemas['NewPurchase'], 'buys' | 'seats'>;
+  order: Partial<Pick<Schemas['NewPurchase'], 'buys' | 'seats' | 'plan_id'>>;
   line: string;
   price: Price;
   quantity: number;

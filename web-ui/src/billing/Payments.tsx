@@ -8,6 +8,7 @@ import { dateText } from '../format/time';
 import type { Tone } from '../format/tone';
 import { Status } from '../ui/Status';
 import type { Column } from '../ui/Table';
+import { StripeLink } from './StripeLink';
 
 const STATES: { [state in Payment['state']]: { name: string; tone: Tone } } = {
   pending: { name: 'Waiting for payment', tone: 'quiet' },
@@ -24,6 +25,7 @@ function boughtText({ buys, seats, updates_days, kind, plan_name }: Payment): st
     plan_name ?? 'License',
   ];
   if (buys === 'updates') return `${of}: ${updatesText({ updates_days })}`;
+  if (buys === 'upgrade') return `Upgrade to ${of}`;
   if (buys === 'seats') return `${of}: ${seatCount(seats, `more ${noun}`)}`;
   return isUnlimited(seats) ? of : `${of} with ${seatCount(seats, noun)}`;
 }
@@ -46,6 +48,12 @@ export const paymentColumns: Column<Payment>[] = [
     align: 'right',
     cell: ({ amount, amount_returned, currency }) =>
       `${money(amount, currency)}${amount_returned > 0 ? `, ${money(amount_returned, currency)} returned` : ''}`,
+  },
+  {
+    label: '',
+    align: 'right',
+    cell: ({ payment_intent }) =>
+      payment_intent && <StripeLink to={`payments/${payment_intent}`}>Open in Stripe</StripeLink>,
   },
 ];
 

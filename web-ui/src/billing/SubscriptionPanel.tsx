@@ -2,7 +2,7 @@
 
 import { Stack } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { billing, type Subscription } from '../api/billing';
+import { billing, isBilled, type Subscription } from '../api/billing';
 import type { License } from '../api/queries';
 import { furtherDates } from '../format/license';
 import { priceText } from '../format/price';
@@ -20,11 +20,19 @@ import { SubscriptionStatus } from './states';
 export function SubscriptionPanel(props: { license: License; isBrief?: boolean; hasInvoices?: boolean }) {
   const { license, isBrief, hasInvoices = !isBrief } = props;
   const sold = useQuery(billing.ofLicense(license.id)).data;
-  if (!sold || sold.source === 'manual') return null;
+  if (!sold || !isBilled(sold)) return null;
   const { subscription } = sold;
   const advice = subscription && adviceOn(subscription, license);
-  const free = sold.source === 'trial' ? 'Free trial' : sold.source === 'one_time' ? 'Paid once' : 'Free';
-  const hasActions = Boolean(subscription ?? sold.renewal) || sold.can_add_seats || sold.can_buy;
+  const free =
+    sold.source === 'trial'
+      ? 'Free trial'
+      : sold.source === 'one_time'
+        ? 'Paid once'
+        : sold.source === 'manual'
+          ? '–'
+          : 'Free';
+  const hasActions =
+    Boolean(subscription ?? sold.renewal) || sold.can_add_seats || sold.can_buy || sold.upgrades?.length > 0;
   if (!hasActions && !hasInvoices) return null;
   const changedAt = subscription?.changed_at ?? sold.payments.map(({ id, state }) => id + state).join();
   return (

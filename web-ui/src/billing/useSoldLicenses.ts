@@ -1,5 +1,5 @@
 import { useQueries, useQuery } from '@tanstack/react-query';
-import { billing } from '../api/billing';
+import { billing, isBilled } from '../api/billing';
 import { queries } from '../api/queries';
 
 /** The licenses that the signed-in customer bought or signed up for, each with its billing. The full list stays up to date. */
@@ -10,7 +10,7 @@ export function useSoldLicenses(product?: string) {
   const found = licenses.flatMap((license, place) => {
     const sold = answers[place]?.data;
     // An order for a product can also continue an expired license that the vendor issued.
-    return sold && (sold.source !== 'manual' || (product && sold.can_buy)) ? [{ license, sold }] : [];
+    return sold && (isBilled(sold) || (product && sold.can_buy)) ? [{ license, sold }] : [];
   });
   const all = [list, ...answers];
   const failed = all.filter(({ error }) => error);

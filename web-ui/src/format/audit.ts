@@ -175,6 +175,8 @@ const PAST: { [name: string]: string } = {
   cancel_subscription: 'Cancellation requested',
   resume_subscription: 'Cancellation withdrawn',
   pay_open_invoices: 'Payment retried',
+  refund_payment: 'Payment refunded',
+  lose_dispute: 'Dispute about a payment lost',
   accept_terms: 'Terms accepted',
   create_price: 'Price created',
   adopt_subscriptions: 'Subscriptions adopted',

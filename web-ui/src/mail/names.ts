@@ -9,6 +9,8 @@ export const KINDS: { [kind in Schemas['MailKind']]: string } = {
   seats_added: 'Seats added',
   updates_ending: 'Updates end soon',
   updates_renewed: 'Updates renewed',
+  upgraded: 'Upgrade',
+  refunded: 'Refund',
   purchase_failed: 'Purchase failed',
   payment_failed: 'Failed payment',
   cancelled: 'Cancellation',

@@ -22,6 +22,8 @@ const EVENTS: Schemas['WebhookEventType'][] = [
   'seat.unassigned',
   'customer.created',
   'customer.updated',
+  'payment.succeeded',
+  'payment.refunded',
   'subscription.created',
   'subscription.updated',
   'subscription.payment_failed',

@@ -54,7 +54,7 @@ test('a_plan_is_chosen_by_its_picture_and_staff_extend_one_trial', async ({ page
   const extended = items.filter(({ trial_ends_at }) => trial_ends_at.startsWith(lastDay)).map(({ name }) => name);
   assert.deepEqual(extended, ['laptop']);
   await appears(page.getByText('2 trials started, 0 converted'));
-  await appears(page.getByText(/Trial of a computer extended: until \d+ \w+ \d{4}laptop/));
+  await appears(page.getByText(/Trial of a computer extended: until \d+ \w+ \d{4}.*laptop/));
 
   await page.goto(`${server.url}/products/${home.product}`);
   await page.getByRole('button', { name: 'Archive Home' }).click();

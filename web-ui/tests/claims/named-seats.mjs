@@ -131,7 +131,8 @@ test('a_seat_is_assigned_from_the_page_of_the_refusal', async ({ page, server, a
   const dialog = (page) => page.getByRole('dialog');
   const assign = async (page, email) => {
     const button = page.getByRole('button', { name: `Assign a seat to ${email}` });
-    await button.waitFor();
+    await button.hover();
+    await page.getByRole('tooltip').waitFor({ state: 'detached' });
     await clean(page);
     await button.click();
     await dialog(page).getByRole('button', { name: 'Assign', exact: true }).click();

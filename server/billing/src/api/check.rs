@@ -9,7 +9,6 @@ use usher_api::http::extract::MaybeJson;
 use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::Resource;
-use usher_node::documents;
 use usher_notices::branding::Links;
 use utoipa::ToSchema;
 
@@ -157,7 +156,7 @@ async fn portal(api: &BillingApi, stripe: &Stripe, payer: &str) -> Result<&'stat
 }
 
 async fn offers(api: &BillingApi, stripe: &Stripe, payer: &str) -> Vec<StripeCheck> {
-    let offers: Vec<Offer> = api.cluster().ledger(documents::all).map(|offer| offer.value).collect();
+    let offers: Vec<Offer> = api.cluster().ledger(Offer::with_retired).collect();
     let prices = offers
         .iter()
         .flat_map(|offer| offer.all_prices().map(move |price| (offer, price)));

@@ -22,7 +22,7 @@ use utoipa::ToSchema;
 use super::account::{note, note_step};
 use super::connection::conflict;
 use super::offers::OfferView;
-use super::one_time::{Extensible, UpdatesRenewal};
+use super::owner::{Extensible, PlanUpgrade, UpdatesRenewal};
 use super::payments::{self, PaymentView};
 use super::state::BillingApi;
 use super::subscriptions::Subscription;
@@ -49,7 +49,7 @@ pub(crate) struct LicenseBilling {
     can_cancel: bool,
     /// Whether a new purchase can continue this license.
     can_buy: bool,
-    /// The offer of its plan, also if that is archived. `null` if there is none.
+    /// The offer of its plan, also if that is archived, or is still open to its owners. `null` if there is none.
     offer: Option<OfferView>,
     /// Its one-time payments, newest first.
     payments: Vec<PaymentView>,
@@ -57,6 +57,8 @@ pub(crate) struct LicenseBilling {
     can_add_seats: bool,
     /// `null` unless a renewal of its updates is for sale.
     renewal: Option<UpdatesRenewal>,
+    /// The plans that it can get for a one-time payment.
+    upgrades: Vec<PlanUpgrade>,
     /// After a payment that the bank wants confirmed: the page where the buyer confirms it.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
@@ -93,7 +95,9 @@ impl LicenseBilling {
                 Extensible::of(ledger, license),
                 payments::of_license(ledger, caller, license),
             );
-            let offer = ledger.license(license).map(|license| Offer::of(ledger, license.plan));
+            let offer = ledger
+                .license(license)
+                .map(|license| Offer::for_owners(ledger, license.plan));
             let offer = offer.filter(|offer| offer.kind != OfferKind::NotForSale);
             Self {
                 source: Sale::of(ledger, license).map_or(LicenseSource::Manual, |sale| sale.value.source()),
@@ -111,6 +115,7 @@ impl LicenseBilling {
                     .collect(),
                 can_add_seats: owned.as_ref().is_some_and(Extensible::can_add_seats),
                 renewal: owned.as_ref().and_then(Extensible::renewal),
+                upgrades: owned.as_ref().map(Extensible::upgrades).unwrap_or_default(),
                 payment_url: None,
                 subscription: record.map(|record| Subscription::of(ledger, record)),
             }
@@ -143,7 +148,10 @@ pub(super) fn can_buy(ledger: &Ledger, id: LicenseId) -> bool {
     }
     match Record::of_license(ledger, id) {
         Some(record) => record.is_final() && record.paid_until <= record.ended_at.max(Some(ledger.at())),
-        None => Sale::of(ledger, id).is_some() || license.expires_at.is_some_and(|end| end <= ledger.at()),
+        None => {
+            Sale::of(ledger, id).is_some_and(|sale| sale.value.base.is_none())
+                || license.expires_at.is_some_and(|end| end <= ledger.at())
+        }
     }
 }
 
@@ -350,6 +358,8 @@ pub(crate) struct Invoice {
     currency: String,
     /// In the currency's smallest unit.
     total: i64,
+    /// What went back of a one-time payment, by refunds and lost disputes.
+    returned: i64,
     created_at: Timestamp,
     due_at: Option<Timestamp>,
     /// The page where it can be read and paid.
@@ -357,17 +367,19 @@ pub(crate) struct Invoice {
     pdf_url: Option<String>,
 }
 
-async fn invoices_of(api: &BillingApi, caller: Caller, text: &str) -> Result<Vec<objects::Invoice>, ApiError> {
+/// Each with what went back of it.
+async fn invoices_of(api: &BillingApi, caller: Caller, text: &str) -> Result<Vec<(objects::Invoice, i64)>, ApiError> {
     let license = named(api, &caller, text).await?;
-    let (purchase, paid) = api.cluster().ledger(|ledger| {
+    let (is_owned, paid) = api.cluster().ledger(|ledger| {
         (
-            Payment::of_license(ledger, license),
+            Sale::of(ledger, license).is_some_and(|sale| sale.value.is_owned()),
             payments::of_license(ledger, &caller, license),
         )
     });
-    if purchase.is_none() {
+    if !is_owned {
         let call = Subscribed::of(api, caller, text).await?;
-        return Ok(call.stripe.invoices(&call.record.id).await?);
+        let invoices = call.stripe.invoices(&call.record.id).await?;
+        return Ok(invoices.into_iter().map(|invoice| (invoice, 0)).collect());
     }
     let mut payers: Vec<_> = paid.iter().filter_map(|payment| payment.payer.as_ref()).collect();
     let mut seen = BTreeSet::new();
@@ -376,8 +388,11 @@ async fn invoices_of(api: &BillingApi, caller: Caller, text: &str) -> Result<Vec
     for payer in payers {
         pages.extend(stripe.invoiced_pages(payer).await?);
     }
-    pages.retain(|page| paid.iter().any(|payment| payment.id == page.id));
-    Ok(pages.into_iter().filter_map(|page| page.invoice).collect())
+    let returned = |page: &str| Some(paid.iter().find(|payment| payment.id == page)?.returned);
+    Ok(pages
+        .into_iter()
+        .filter_map(|page| page.invoice.zip(returned(&page.id)))
+        .collect())
 }
 
 /// List the invoices of a license's present subscription or of its one-time payments, newest first.
@@ -397,8 +412,9 @@ pub(crate) async fn list_invoices(
 ) -> Result<Resource<Page<Invoice>>, ApiError> {
     let invoices = invoices_of(&api, caller, &text).await?.into_iter();
     let items = invoices
-        .filter(|invoice| invoice.status != "draft")
-        .map(|invoice| Invoice {
+        .filter(|(invoice, _)| invoice.status != "draft")
+        .map(|(invoice, returned)| Invoice {
+            returned,
             id: invoice.id,
             number: invoice.number,
             status: invoice.status,

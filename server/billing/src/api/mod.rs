@@ -13,6 +13,7 @@ mod figures;
 mod license;
 mod offers;
 mod one_time;
+mod owner;
 mod payments;
 mod prices;
 mod purchase_body;

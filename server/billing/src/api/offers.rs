@@ -19,16 +19,17 @@ use usher_api::http::resource::Resource;
 use usher_api::http::text::{Handle, Name};
 use usher_licenses::catalogue::archive::is_archived;
 use usher_licenses::catalogue::license_status::Status;
-use usher_licenses::catalogue::plans::named;
+use usher_licenses::catalogue::plans::{named, plan_of_request};
 use usher_licenses::catalogue::seat_kind::SeatKind;
 use usher_licenses::catalogue::trial_key;
 use usher_node::documents::{self, Transaction};
 use utoipa::{IntoParams, ToSchema};
 
+use super::owner::can_upgrade;
 use super::prices::{fetch_price, map_price, require_sellable};
 use super::settings::within;
 use super::state::BillingApi;
-use crate::offer::{Offer, OfferKind, SEATS_MAX};
+use crate::offer::{Offer, OfferKind, SEATS_MAX, Upgrade};
 use crate::price::Price;
 use crate::queue::Task;
 use crate::settings::Settings;
@@ -71,10 +72,29 @@ pub(crate) struct OfferView {
     updates_days: Option<u32>,
     /// What a renewal of updates costs for each `seats`.
     renewal_prices: Vec<Price>,
+    /// What the owners of other plans pay for this one, for each pack that they have.
+    upgrades: Vec<UpgradePrice>,
     /// Whether a purchase needs `accept_terms`. Stripe's payment page asks for that itself.
     requires_terms: bool,
     /// Whether it is paid for in Stripe's test mode, in which no money is charged.
     test_mode: bool,
+}
+
+/// The price of an upgrade.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct UpgradePrice {
+    from_plan: PlanId,
+    price: Price,
+}
+
+/// A one-time price for the owners of another plan.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewUpgradePrice {
+    /// A plan of the same product and kind: its id, or PRODUCT:PLAN.
+    from_plan: Handle,
+    /// The id of the price at Stripe.
+    price: Handle,
 }
 
 impl OfferView {
@@ -116,6 +136,12 @@ impl OfferView {
             position: offer.position,
             updates_days: offer.updates_days,
             renewal_prices: offer.renewal_prices,
+            upgrades: (offer.upgrades.into_iter())
+                .map(|Upgrade { from, price }| UpgradePrice {
+                    from_plan: Id(from),
+                    price,
+                })
+                .collect(),
             requires_terms: !matches!(offer.kind, OfferKind::Subscription | OfferKind::OneTime) && stripe.require_terms,
         })
     }
@@ -130,7 +156,7 @@ impl OfferView {
 fn shown(api: &Api, plan: id::PlanId) -> Result<Resource<OfferView>, ApiError> {
     let view = api
         .cluster()
-        .ledger(|ledger| OfferView::of(&api, ledger, Offer::of(ledger, plan)));
+        .ledger(|ledger| OfferView::of(api, ledger, Offer::of(ledger, plan)));
     view.map(Resource::plain).ok_or_else(|| not_found(Kind::Plan))
 }
 
@@ -197,6 +223,10 @@ pub(crate) struct NewOffer {
     #[serde(default)]
     #[schema(max_items = 10)]
     renewal_prices: Vec<Handle>,
+    /// For `one_time`: up to 10 prices of upgrades to this plan, each for a pack of the earlier plan.
+    #[serde(default)]
+    #[schema(max_items = 10)]
+    upgrades: Vec<NewUpgradePrice>,
     /// For `trial`: 1 to 365; default 14.
     #[schema(minimum = 1, maximum = 365)]
     trial_days: Option<u32>,
@@ -238,6 +268,10 @@ impl NewOffer {
             let problem = format!("expected at most {PRICES_MAX} for the kind one_time, and none without updates_days");
             return Err(ApiError::field("renewal_prices", problem));
         }
+        if self.upgrades.len() > if self.kind == OfferKind::OneTime { PRICES_MAX } else { 0 } {
+            let problem = format!("expected at most {PRICES_MAX} for the kind one_time, and none for others");
+            return Err(ApiError::field("upgrades", problem));
+        }
         if self.features.len() > FEATURES_MAX {
             return Err(ApiError::field("features", format!("expected at most {FEATURES_MAX}")));
         }
@@ -269,6 +303,7 @@ impl NewOffer {
             position: self.position.unwrap_or_default(),
             updates_days: self.checked_updates()?,
             renewal_prices: Vec::new(),
+            upgrades: Vec::new(),
         })
     }
 
@@ -284,6 +319,28 @@ impl NewOffer {
             None => Ok(None),
         }
     }
+}
+
+async fn checked_price(
+    api: &BillingApi,
+    caller: &Caller,
+    field: &str,
+    id: &Handle,
+    is_once: bool,
+) -> Result<Price, ApiError> {
+    let (price, is_active) = fetch_price(api, &api.stripe(caller)?, field, id).await?;
+    if !is_active {
+        let problem = "this price is archived; to license its subscriptions, see `usher billing adopt`";
+        return Err(ApiError::field(field, problem));
+    }
+    if price.is_once() != is_once {
+        let expected = if is_once { "one-time" } else { "recurring" };
+        return Err(ApiError::field(
+            field,
+            format!("expected a {expected} price for this kind"),
+        ));
+    }
+    Ok(price)
 }
 
 /// Replace the offer of a plan. Existing subscriptions keep their prices and their licenses.
@@ -320,18 +377,7 @@ pub(crate) async fn set_offer(
         if offer.all_prices().any(|price| *price.id == **id) {
             return Err(ApiError::field(field, "given twice; send it once"));
         }
-        let (price, is_active) = fetch_price(&api, &api.stripe(&caller)?, &field, id).await?;
-        if !is_active {
-            let problem = "this price is archived; to license its subscriptions, see `usher billing adopt`";
-            return Err(ApiError::field(field, problem));
-        }
-        if price.is_once() != is_once {
-            let expected = if is_once { "one-time" } else { "recurring" };
-            return Err(ApiError::field(
-                field,
-                format!("expected a {expected} price for this kind"),
-            ));
-        }
+        let price = checked_price(&api, &caller, &field, id, is_once).await?;
         map_price(&api, &mut transaction, &field, id, plan)?;
         match renewal {
             Some(_) => offer.renewal_prices.push(price),
@@ -341,6 +387,25 @@ pub(crate) async fn set_offer(
     if !transaction.is_empty() {
         // The new prices may have subscriptions already.
         api.billing().queue(&mut transaction, Task::compare(false));
+    }
+    for (at, upgrade) in request.value.upgrades.iter().enumerate() {
+        api.require(Feature::LaterPurchases, "upgrades")?;
+        let from = api.cluster().ledger(|ledger| {
+            let from = plan_of_request(ledger, &upgrade.from_plan).ok();
+            from.filter(|from| can_upgrade(ledger, *from, plan))
+        });
+        let problem = "expected another plan of the same product and kind";
+        let from = from.ok_or_else(|| ApiError::field(format!("upgrades[{at}].from_plan"), problem))?;
+        let field = format!("upgrades[{at}].price");
+        if offer
+            .upgrade_prices(from)
+            .iter()
+            .any(|price| *price.id == *upgrade.price)
+        {
+            return Err(ApiError::field(field, "given twice; send it once"));
+        }
+        let price = checked_price(&api, &caller, &field, &upgrade.price, true).await?;
+        offer.upgrades.push(Upgrade { from, price });
     }
     api.cluster().ledger(|ledger| offer.store(ledger, &mut transaction));
     transaction.audit("set_offer", Some(&plan.to_string()));

@@ -31,6 +31,8 @@ use crate::settings::Settings;
 pub(crate) struct PaymentView {
     /// The id of its payment page at Stripe.
     id: String,
+    /// Its id among Stripe's payments; `null` if nothing was charged, or until usher next fetches an older one.
+    payment_intent: Option<String>,
     buys: Buys,
     license_id: Option<LicenseId>,
     customer_id: CustomerId,
@@ -66,6 +68,7 @@ impl PaymentView {
         let name = |plan: &Plan| Some(format!("{} {}", ledger.product(plan.product)?.name, plan.name));
         Self {
             id: payment.id,
+            payment_intent: payment.intent,
             buys: order.buys,
             license_id: payment.license.map(Id),
             customer_id: Id(order.customer),
@@ -128,14 +131,18 @@ async fn payments(
     found.filter(move |payment| payment.live == live)
 }
 
-/// Whether a bank debit for the same thing has not arrived yet.
+/// Whether a bank debit for the same thing, or for one that changes its price, has not arrived yet.
 pub(super) async fn is_pending(api: &Api, order: &Order) -> bool {
     let (now, subject) = (api.cluster().ledger(Ledger::at), |of: &Order| {
         (of.customer, of.plan, of.buys, of.license)
     });
     payments(api, Some(order.customer), None).await.any(|payment| {
         let is_expected = payment.state == PaymentState::Pending && now.since(payment.paid_at) < DEBIT_MAX;
-        is_expected && subject(&payment.order) == subject(order)
+        // An upgrade is priced by the packs and the plan of its license, which must not change meanwhile.
+        let kinds = [payment.order.buys, order.buys];
+        let collides =
+            payment.order.license == order.license && kinds.contains(&Buys::Upgrade) && !kinds.contains(&Buys::Updates);
+        is_expected && (subject(&payment.order) == subject(order) || collides)
     })
 }
 

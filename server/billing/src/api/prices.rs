@@ -86,7 +86,7 @@ fn is_used(api: &Api, plan: id::PlanId, price: &str) -> bool {
         .ledger(documents::all::<Record>)
         .map(|record| record.value);
     api.cluster()
-        .ledger(|ledger| Offer::of(ledger, plan))
+        .ledger(|ledger| Offer::for_owners(ledger, plan))
         .all_prices()
         .any(|offered| offered.id == price)
         || records.any(|record| record.license.is_some() && record.has_price(price))

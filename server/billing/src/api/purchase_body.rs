@@ -22,10 +22,10 @@ use crate::stripe::objects::CheckoutSession;
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewPurchase {
     pub(super) plan_id: PlanId,
-    /// With an offer of the kind `one_time`, `seats` and `updates` add to `license_id`. The default is `license`.
+    /// With an offer of the kind `one_time`, `seats` and `updates` add to `license_id`, and `upgrade` moves it to the plan. The default is `license`.
     #[serde(default)]
     pub(super) buys: Buys,
-    /// The id of one of the offer's prices, or of its renewal prices. Required if it has several.
+    /// The id of one of the offer's prices, renewal prices or upgrade prices. Required if it has several.
     pub(super) price: Option<Handle>,
     /// For paid plans. The default is the offer's minimum. With a one-time price, a multiple of the offer's `seats`.
     #[schema(minimum = 1, maximum = 999_999)]

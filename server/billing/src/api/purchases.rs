@@ -56,9 +56,10 @@ pub(crate) async fn start_purchase(
 ) -> Result<Resource<Purchase>, ApiError> {
     let buying = Buying {
         customer: buyer(&api, &caller, request.value.customer_id)?,
-        offer: api
-            .cluster()
-            .ledger(|ledger| Offer::of(ledger, request.value.plan_id.0)),
+        offer: api.cluster().ledger(|ledger| match request.value.buys {
+            Buys::License | Buys::Upgrade => Offer::of(ledger, request.value.plan_id.0),
+            Buys::Seats | Buys::Updates => Offer::for_owners(ledger, request.value.plan_id.0),
+        }),
         api,
         caller,
         request,
@@ -192,14 +193,12 @@ impl Buying {
         let (order, quantity) = api
             .cluster()
             .ledger(|ledger| one_time::order(ledger, offer, self.customer, request))?;
-        let is_renewal = order.buys == Buys::Updates;
-        let price = self
-            .price(if is_renewal {
-                &offer.renewal_prices
-            } else {
-                &offer.prices
-            })
-            .await?;
+        let prices = match order.buys {
+            Buys::License | Buys::Seats => offer.prices.clone(),
+            Buys::Updates => offer.renewal_prices.clone(),
+            Buys::Upgrade => offer.upgrade_prices(order.plan_before()),
+        };
+        let price = self.price(&prices).await?;
         let (stripe, account) = self.begin().await?;
         if payments::is_pending(api, &order).await {
             return Err(conflict(
@@ -221,7 +220,10 @@ impl Buying {
         let (api, payer) = (&self.api, &account.value.payer);
         let back = match self.request.value.buys {
             Buys::License => format!("/buy?{}", self.choice(price).unwrap_or_default()),
-            Buys::Seats | Buys::Updates => "/portal/billing".to_owned(),
+            Buys::Seats | Buys::Updates | Buys::Upgrade => {
+                let license = self.request.value.license_id;
+                license.map_or_else(|| "/portal".to_owned(), |id| format!("/portal/licenses/{id}"))
+            }
         };
         api.close_pages_in_other_currencies(&stripe, payer, &price.currency)
             .await?;

@@ -3,7 +3,9 @@
 //! The metadata of Stripe's payment page hold the [`order`]. A [`payment`] is an order with what became of its money.
 //! `owned` maps the payments of a license to its terms, and [`reconcile`] applies the difference.
 
+mod alert;
 pub mod order;
 pub(crate) mod owned;
 pub mod payment;
 pub mod reconcile;
+pub(crate) mod upgrades;

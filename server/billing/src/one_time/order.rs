@@ -16,8 +16,12 @@ const PLAN: &str = "usher_plan";
 const SEATS: &str = "usher_seats";
 const UPDATES_DAYS: &str = "usher_updates_days";
 const UPDATES_FROM: &str = "usher_updates_from";
+const PACKS: &str = "usher_packs";
+const BASE_PACKS: &str = "usher_base_packs";
+const BUILDS_ON: &str = "usher_builds_on";
+const FROM_PLAN: &str = "usher_from_plan";
 
-/// What a purchase is for: a license, or more seats or updates for one that was paid once.
+/// What a purchase is for: a license, or more seats, further updates or another plan for one that has no subscription.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Buys {
@@ -25,6 +29,7 @@ pub enum Buys {
     License,
     Seats,
     Updates,
+    Upgrade,
 }
 
 impl Buys {
@@ -33,6 +38,7 @@ impl Buys {
             Self::License => "license",
             Self::Seats => "seats",
             Self::Updates => "updates",
+            Self::Upgrade => "upgrade",
         }
     }
 }
@@ -56,12 +62,25 @@ pub struct Order {
     pub license: Option<LicenseId>,
     /// The ended subscription or returned payment that this license had before.
     pub replaces: Option<String>,
+    /// How many times the price of its seats or of its upgrade was paid. Renewals cost as many times theirs. This and the next
+    /// members exist since cluster version 4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub packs: Option<u32>,
+    /// For a license that was not bought here: as how many packs it counts without any order.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub base_packs: Option<u32>,
+    /// For an upgrade: the plan before it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from_plan: Option<PlanId>,
+    /// For an addition: the license's last upgrade that counted, or else its purchase.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub builds_on: Option<String>,
 }
 
 impl Order {
     /// `None` if a member is missing or malformed.
     pub(crate) fn of(metadata: &Metadata) -> Option<Self> {
-        let mut kinds = [Buys::License, Buys::Seats, Buys::Updates].into_iter();
+        let mut kinds = [Buys::License, Buys::Seats, Buys::Updates, Buys::Upgrade].into_iter();
         Some(Self {
             buys: kinds.find(|kind| metadata.get(BUYS).is_some_and(|name| name == kind.name()))?,
             customer: named(metadata, CUSTOMER)?,
@@ -71,7 +90,16 @@ impl Order {
             updates_from: named(metadata, UPDATES_FROM).map(At::from_ms),
             license: named(metadata, LICENSE),
             replaces: metadata.get(REPLACES).cloned(),
+            packs: named(metadata, PACKS),
+            base_packs: named(metadata, BASE_PACKS),
+            from_plan: named(metadata, FROM_PLAN),
+            builds_on: metadata.get(BUILDS_ON).cloned(),
         })
+    }
+
+    /// The plan that its license had when it was ordered.
+    pub(crate) fn plan_before(&self) -> PlanId {
+        self.from_plan.unwrap_or(self.plan)
     }
 
     /// The metadata of its payment page.
@@ -86,6 +114,10 @@ impl Order {
             (UPDATES_FROM, self.updates_from.map(|at| at.ms().to_string())),
             (LICENSE, self.license.map(|id| id.to_string())),
             (REPLACES, self.replaces.clone()),
+            (PACKS, self.packs.map(|packs| packs.to_string())),
+            (BASE_PACKS, self.base_packs.map(|packs| packs.to_string())),
+            (BUILDS_ON, self.builds_on.clone()),
+            (FROM_PLAN, self.from_plan.map(|id| id.to_string())),
         ];
         let given = |(key, value): (&str, Option<String>)| Some((key.to_owned(), value?));
         members.into_iter().filter_map(given).collect()
@@ -100,7 +132,13 @@ impl Order {
 /// Whether a buyer has completed a page that this cluster opened for a one-time payment.
 pub(crate) fn was_placed(ledger: &Ledger, page: &CheckoutSession) -> bool {
     let is_ours = |metadata: &Metadata| metadata.contains_key(BUYS) && named(metadata, CLUSTER) == ledger.cluster_id();
+    // After a restore from before the upgrade, such a page waits until that is finished again.
+    let is_readable = |metadata: &Metadata| {
+        ledger.supports(Feature::LaterPurchases)
+            || !(metadata.contains_key(BASE_PACKS) || metadata.contains_key(FROM_PLAN))
+    };
     page.status == "complete"
+        && page.metadata.as_ref().is_some_and(is_readable)
         && page.metadata.as_ref().is_some_and(is_ours)
         && ledger.supports(Feature::OneTimePurchases)
 }

@@ -1,10 +1,14 @@
 //! The pure function from the payments of a license to its terms. It reads no earlier state, so the order in which
 //! payments are seen cannot matter.
 
+use licensing::id::CustomerId;
 use licensing::time::At;
 
+use super::order::Buys;
 use super::payment::{Payment, PaymentState};
+use super::upgrades::Chain;
 use crate::days;
+use crate::record::Base;
 use crate::settings::{OnDispute, OnRefund};
 use crate::terms::{ENDLESS, LICENSE_SEATS_MAX, Terms};
 use crate::wanted::Block;
@@ -14,31 +18,70 @@ pub(crate) fn renewed(until: At, paid_at: At, updates_days: u32) -> At {
     until.max(paid_at).after(days(updates_days))
 }
 
-/// `purchase` has bought the license, and the `additions` seats or updates.
-pub(crate) fn terms(purchase: &Payment, additions: &[Payment], on_dispute: OnDispute) -> Terms {
-    let mut additions: Vec<_> = additions.iter().filter(|payment| payment.is_valid()).collect();
-    additions.sort_by_key(|payment| (payment.paid_at, &payment.id));
-    let valid = || additions.iter().copied().chain([purchase]);
-    let order = &purchase.order;
-    let renew = |until: At, renewal: &&Payment| match renewal.order.updates_days {
-        Some(count) => renewed(
-            until.max(renewal.order.updates_from.unwrap_or_default()),
-            renewal.paid_at,
-            count,
-        ),
-        None => until,
+/// What the later payments of a license add to.
+#[derive(Clone, Copy)]
+pub(crate) enum Origin<'a> {
+    Purchase(&'a Payment),
+    Base(CustomerId, Base),
+}
+
+/// The `additions` have bought seats, updates or upgrades.
+pub(crate) fn terms(origin: Origin<'_>, additions: &[Payment], on_dispute: OnDispute) -> Terms {
+    let (mut terms, purchase) = match origin {
+        Origin::Purchase(purchase) => (of_purchase(purchase), Some(purchase)),
+        Origin::Base(customer, base) => (of_base(customer, base), None),
     };
-    let included = order.updates_days.map(|count| purchase.paid_at.after(days(count)));
-    let seats = valid().fold(0_u32, |sum, payment| sum.saturating_add(payment.order.seats));
-    let is_disputed = valid().any(|payment| payment.state == PaymentState::Disputed);
-    let revocation = (purchase.on_refund == Some(OnRefund::Revoke)).then_some(Block::Refunded);
+    let chain = Chain::of(purchase.map(|purchase| &*purchase.id), additions);
+    let upgraded = chain.counted.last().map(|upgrade| upgrade.order.plan);
+    let before = chain.undone.and_then(|upgrade| upgrade.order.from_plan);
+    let counts = |payment: &&Payment| match payment.order.buys {
+        Buys::Upgrade => chain.counts(payment),
+        Buys::License | Buys::Seats | Buys::Updates => payment.is_valid(),
+    };
+    let mut counted: Vec<_> = additions.iter().filter(counts).collect();
+    counted.sort_by_key(|payment| (payment.paid_at, &payment.id));
+    for Payment { order, paid_at, .. } in &counted {
+        terms.seats = terms.seats.saturating_add(order.seats);
+        if let Some(count) = order.updates_days {
+            let from = terms
+                .updates_until
+                .map(|until| until.max(order.updates_from.unwrap_or_default()));
+            terms.updates_until = from.map(|from| renewed(from, *paid_at, count));
+        }
+    }
+    let is_disputed = counted
+        .into_iter()
+        .chain(purchase)
+        .any(|payment| payment.state == PaymentState::Disputed);
     let suspension = (is_disputed && on_dispute == OnDispute::Suspend).then_some(Block::Disputed);
+    Terms {
+        plan: before.or(upgraded).unwrap_or(terms.plan),
+        seats: terms.seats.clamp(1, LICENSE_SEATS_MAX),
+        block: terms.block.or(suspension),
+        ..terms
+    }
+}
+
+fn of_purchase(purchase: &Payment) -> Terms {
+    let order = &purchase.order;
     Terms {
         customer: order.customer,
         plan: order.plan,
-        seats: seats.clamp(1, LICENSE_SEATS_MAX),
+        seats: order.seats,
         end: if purchase.is_valid() { ENDLESS } else { At::default() },
-        updates_until: included.map(|until| additions.iter().fold(until, renew)),
-        block: revocation.or(suspension),
+        updates_until: order.updates_days.map(|count| purchase.paid_at.after(days(count))),
+        block: (purchase.on_refund == Some(OnRefund::Revoke)).then_some(Block::Refunded),
+    }
+}
+
+/// Its sale has the same end from the start, so billing never moves the license's end.
+const fn of_base(customer: CustomerId, base: Base) -> Terms {
+    Terms {
+        customer,
+        plan: base.plan,
+        seats: base.seats,
+        end: ENDLESS,
+        updates_until: base.updates_until,
+        block: None,
     }
 }

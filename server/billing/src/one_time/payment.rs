@@ -1,6 +1,5 @@
 //! What is stored about a one-time payment.
 
-use licensing::catalogue::LicenseStatus;
 use licensing::document::Collection;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
@@ -9,14 +8,13 @@ use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, id_of};
 use utoipa::ToSchema;
 
-use super::order::{Buys, Order};
+use super::order::Order;
 use crate::bill::share;
 use crate::days;
-use crate::record::{DEBIT_MAX, FETCH_AFTER, LOST_SHOWN, Sale};
+use crate::record::{FETCH_AFTER, Sale};
 use crate::settings::OnRefund;
 use crate::statement::Payments;
 use crate::stripe::objects::PaidPage;
-use crate::wanted::Block;
 
 /// How long the daily comparison covers a payment. Card holders usually have 120 days for a dispute.
 pub(crate) const COMPARED: Span = days(180);
@@ -37,6 +35,8 @@ impl PaymentState {
     fn of(page: &PaidPage, money: &Payments) -> Self {
         let intent = page.payment_intent.as_ref().map(|intent| &*intent.status);
         let is_returned = money.paid > 0 && money.refunded + money.lost >= money.paid;
+        // A full chargeback can be a little less than the charge, by the exchange rate.
+        let is_returned = is_returned || (money.lost > 0 && (money.refunded + money.lost) * 10 >= money.paid * 9);
         match (&*page.payment_status, intent) {
             ("paid" | "no_payment_required", _) => match (is_returned, money.lost > 0) {
                 (true, true) => Self::Lost,
@@ -70,6 +70,9 @@ pub struct Payment {
     pub(crate) live: bool,
     /// Its customer at Stripe.
     pub(crate) payer: Option<String>,
+    /// Its payment intent at Stripe. It is stored since cluster version 4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) intent: Option<String>,
     /// What it buys.
     pub order: Order,
     /// When it was charged.
@@ -84,6 +87,9 @@ pub struct Payment {
     pub state: PaymentState,
     /// When a lost dispute, also about a part, was first seen.
     pub(crate) lost_at: Option<At>,
+    /// For an upgrade: when its return was first seen.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) returned_at: Option<At>,
     /// The policy when its return was first seen. A later one does not apply.
     pub(crate) on_refund: Option<OnRefund>,
     /// Its license. Once set, it never changes.
@@ -106,6 +112,7 @@ impl Payment {
             id: page.id.clone(),
             live: page.livemode,
             payer: page.customer.clone(),
+            intent: page.payment_intent.as_ref().and_then(|intent| intent.id.clone()),
             order: Order::of(&page.metadata)?,
             paid_at: page.charge().map_or(page.created, |charge| charge.created).at(),
             currency: page.currency.clone(),
@@ -113,6 +120,7 @@ impl Payment {
             returned: share(page.amount_total, returned, money.paid),
             state: PaymentState::of(page, money),
             lost_at: (money.lost > 0).then_some(now),
+            returned_at: None,
             on_refund: None,
             license: None,
             checked_at: now,
@@ -129,6 +137,12 @@ impl Payment {
         Some(Self::of(ledger, &Sale::of(ledger, license)?.value.purchase?)?.value)
     }
 
+    /// The later payments of a sale.
+    pub(crate) fn added_to(ledger: &Ledger, sale: &Sale) -> Vec<Self> {
+        let stored = sale.additions.iter().filter_map(|id| Self::of(ledger, id));
+        stored.map(|payment| payment.value).collect()
+    }
+
     /// Whether the buyer has a right to what it buys.
     pub(crate) fn is_valid(&self) -> bool {
         self.is_kept() || (self.state == PaymentState::Refunded && self.on_refund == Some(OnRefund::Keep))
@@ -139,41 +153,9 @@ impl Payment {
         matches!(self.state, PaymentState::Paid | PaymentState::Disputed)
     }
 
-    /// Whether its license does not have what it buys.
-    fn is_unused(&self, ledger: &Ledger, license: LicenseId) -> bool {
-        let Some(purchase) = Self::of_license(ledger, license).filter(Self::is_valid) else {
-            return true;
-        };
-        let status = ledger.license(license).map(|license| &license.status);
-        // A suspension for a dispute has its own alert.
-        let is_stopped = status.is_some_and(|status| {
-            *status != LicenseStatus::Active && !status.is_suspended_for(Block::Disputed.reason())
-        });
-        match self.order.buys {
-            Buys::License => purchase.id != self.id,
-            Buys::Seats => is_stopped,
-            Buys::Updates => is_stopped || purchase.order.updates_days.is_none(),
-        }
-    }
-
-    /// Why the vendor should look at it.
-    pub fn alert(&self, ledger: &Ledger) -> Option<&'static str> {
-        let age = ledger.at().since(self.paid_at);
-        let is_just_lost = self.lost_at.is_some_and(|at| ledger.at().since(at) < LOST_SHOWN);
-        Some(match (self.state, self.license) {
-            (PaymentState::Paid, None) => {
-                "It has no license, because its customer or its plan is unknown or cannot be sold. Refund it, and ask \
-                 the buyer to order again."
-            }
-            (PaymentState::Paid, Some(license)) if age < COMPARED && self.is_unused(ledger, license) => {
-                "It adds nothing to its license, which is suspended, has ended or is paid for in another way. Consider a refund."
-            }
-            (PaymentState::Pending, _) if age > DEBIT_MAX => "The payment has not arrived in two weeks.",
-            (PaymentState::Disputed, _) => self.state.explanation(),
-            (PaymentState::Lost, _) if is_just_lost => self.state.explanation(),
-            _ if is_just_lost => "A dispute about part of the payment was lost. The license is unchanged.",
-            _ => return None,
-        })
+    /// Whether it was paid, and all of it went back.
+    pub(crate) const fn is_returned(&self) -> bool {
+        matches!(self.state, PaymentState::Refunded | PaymentState::Lost)
     }
 
     /// Whether the daily comparison must fetch a payment. Stripe's list shows no refunds and disputes.

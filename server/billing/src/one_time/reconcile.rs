@@ -6,18 +6,19 @@
 use licensing::catalogue::LicenseStatus;
 use licensing::id::{LicenseId, Seq};
 use licensing::ledger::Ledger;
+use licensing::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::{self, Mail, Notice};
 
 use super::order::Buys;
-use super::owned;
+use super::owned::{self, Origin};
 use super::payment::{Payment, PaymentState};
 use crate::history::Fact;
 use crate::reconcile::Step;
-use crate::record::{LicenseSource, Record, Sale};
+use crate::record::{Base, LicenseSource, Record, Sale};
 use crate::settings::Policy;
-use crate::terms::{Terms, can_continue, is_sellable, next_change};
+use crate::terms::{ENDLESS, Terms, can_continue, is_sellable, next_change, seats_of};
 use crate::{key, notices};
 
 /// One reconciliation of a payment.
@@ -43,7 +44,7 @@ impl Run {
         if has_written && before.as_ref().is_none_or(|before| before.run != self.id) {
             return Step::Overtaken;
         }
-        let (mut payment, mut transaction) = (self.observe(before.as_ref()), Transaction::default());
+        let (mut payment, mut transaction) = (self.observe(ledger, before.as_ref()), Transaction::default());
         let is_new = payment.license.is_none();
         if is_new && payment.is_valid() {
             payment.license = choose_license(ledger, lookup, &payment);
@@ -69,6 +70,9 @@ impl Run {
         if !has_changed {
             return Step::Done(Box::new(payment));
         }
+        if !has_written {
+            notices::of_payment(ledger, &mut transaction, before.as_ref(), &payment);
+        }
         if payment.state == PaymentState::Failed && before.is_none_or(|before| before.state != payment.state) {
             mail::queue_failed_purchase(ledger, &mut transaction, payment.order.customer, &payment.id);
         }
@@ -78,22 +82,33 @@ impl Run {
     }
 
     /// What Stripe says, with what usher remembers.
-    fn observe(&self, before: Option<&Payment>) -> Payment {
+    fn observe(&self, ledger: &Ledger, before: Option<&Payment>) -> Payment {
         let mut payment = self.fetched.clone();
         payment.run = self.id;
+        payment.intent.take_if(|_| !ledger.supports(Feature::PaymentNotices));
         if let Some(before) = before {
             payment.lost_at = payment.lost_at.map(|now| before.lost_at.unwrap_or(now));
             if before.license.is_some() {
                 (payment.license, payment.order) = (before.license, before.order.clone());
             }
         }
-        let is_returned = matches!(payment.state, PaymentState::Refunded | PaymentState::Lost);
+        if !ledger.supports(Feature::LaterPurchases) {
+            (payment.order.packs, payment.order.builds_on) = (None, None);
+        }
+        let first_seen = || {
+            before
+                .and_then(|before| before.returned_at)
+                .unwrap_or(payment.checked_at)
+        };
+        payment.returned_at = (payment.order.buys == Buys::Upgrade && payment.is_returned()).then(first_seen);
         let on_refund = before.and_then(|before| before.on_refund);
-        payment.on_refund = is_returned.then(|| on_refund.unwrap_or(self.policy.on_refund));
+        payment.on_refund = payment
+            .is_returned()
+            .then(|| on_refund.unwrap_or(self.policy.on_refund));
         payment
     }
 
-    /// `None` unless a one-time payment has bought the license. After a restore, additions can be seen before it.
+    /// `None` unless a one-time payment has bought the license, or it has a base. After a restore, additions can be seen before it.
     fn terms(&self, ledger: &Ledger, sale: &Sale, payment: &Payment) -> Option<Terms> {
         let present = |id: &String| {
             if *id == payment.id {
@@ -102,8 +117,10 @@ impl Run {
             Some(Payment::of(ledger, id)?.value)
         };
         let additions: Vec<_> = sale.additions.iter().filter_map(present).collect();
-        let purchase = present(sale.purchase.as_ref()?)?;
-        Some(owned::terms(&purchase, &additions, self.policy.on_dispute))
+        let purchase = sale.purchase.as_ref().and_then(present);
+        let base = || Some(Origin::Base(payment.order.customer, sale.base?));
+        let origin = purchase.as_ref().map(Origin::Purchase).or_else(base)?;
+        Some(owned::terms(origin, &additions, self.policy.on_dispute))
     }
 }
 
@@ -142,8 +159,26 @@ fn join(ledger: &Ledger, sale: &mut Sale, payment: &Payment) {
             updates_until: ledger.dates(sale.license).updates_until,
             ..sale.continued()
         };
-    } else {
-        sale.additions.push(payment.id.clone());
+        return;
+    }
+    sale.additions.push(payment.id.clone());
+    if let Some((license, packs)) = ledger.license(sale.license).zip(payment.order.base_packs)
+        && sale.source() == LicenseSource::Manual
+        && sale.base.is_none()
+    {
+        let base = Base {
+            plan: license.plan,
+            seats: seats_of(ledger, license),
+            packs,
+            updates_until: ledger.dates(license.id).updates_until,
+        };
+        (sale.base, sale.plan, sale.seats) = (Some(base), Some(base.plan), Some(base.seats));
+        (sale.end, sale.updates_until) = (Some(ENDLESS), base.updates_until);
+    }
+    // An upgrade leads on from the plan for which it was ordered, also if a person had chosen that.
+    let plan = ledger.license(sale.license).map(|license| license.plan);
+    if plan.is_some() && plan == payment.order.from_plan {
+        sale.plan = plan;
     }
 }
 
@@ -157,6 +192,7 @@ fn report(
     terms: Terms,
 ) {
     let is_purchase = sale.purchase.as_ref() == Some(&payment.id);
+    let is_payers = ledger.is_license_of(payment.order.customer, sale.license);
     let is_revoked = ledger
         .license(sale.license)
         .is_some_and(|license| matches!(license.status, LicenseStatus::Revoked { .. }));
@@ -164,9 +200,12 @@ fn report(
         _ if is_purchase && payment.is_valid() => {
             notices::key_mail(ledger, lookup, sale, terms.plan, terms.customer).notice
         }
+        // The payer gets the mail for a refund.
+        _ if payment.state == PaymentState::Refunded && is_payers && ledger.supports(Feature::PaymentNotices) => return,
         _ if is_purchase => Notice::Ended,
         _ if !payment.is_valid() || terms.end <= ledger.at() || is_revoked => return,
         (Buys::Seats, _) => Notice::SeatsAdded,
+        (Buys::Upgrade, _) if terms.plan == payment.order.plan => Notice::Upgraded,
         (Buys::Updates, Some(until)) => Notice::UpdatesRenewed { until },
         _ => return,
     };

@@ -298,6 +298,10 @@ impl Stripe {
             for dispute in self.list::<Dispute>("disputes", Form::of("charge", &charge.id)).await? {
                 match &*dispute.status {
                     "lost" => outcome.lost += dispute.amount,
+                    // Stripe may count it as a refund too.
+                    "prevented" if dispute.was_resolved() => {
+                        outcome.lost += dispute.amount.min(charge.amount - charge.amount_refunded);
+                    }
                     "won" | "warning_closed" | "prevented" => {}
                     _ => outcome.disputed += dispute.amount,
                 }

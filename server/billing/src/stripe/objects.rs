@@ -244,6 +244,15 @@ pub(crate) struct PaymentMethod {
 pub(crate) struct Dispute {
     pub(crate) status: String,
     pub(crate) amount: i64,
+    #[serde(default)]
+    payment_method_details: serde_json::Value,
+}
+
+impl Dispute {
+    /// Whether Stripe has prevented it by paying the money back, and not by blocking it.
+    pub(crate) fn was_resolved(&self) -> bool {
+        self.payment_method_details["card"]["case_type"] == "resolution"
+    }
 }
 
 #[derive(Debug, Deserialize)]
@@ -300,6 +309,7 @@ impl PaidPage {
 
 #[derive(Debug, Deserialize)]
 pub(crate) struct PaymentIntent {
+    pub(crate) id: Option<String>,
     pub(crate) status: String,
     pub(crate) latest_charge: Option<Charge>,
 }

@@ -50,6 +50,10 @@ pub enum Kind {
     UpdatesRenewed,
     /// A named seat was assigned to the recipient.
     SeatAssigned,
+    /// A license got another plan for a one-time payment.
+    Upgraded,
+    /// A one-time payment was refunded in full.
+    Refunded,
 }
 
 /// The fixed data of a kind.
@@ -63,13 +67,15 @@ pub(crate) struct Definition {
 }
 
 impl Kind {
-    pub const ALL: [Self; 20] = [
+    pub const ALL: [Self; 22] = [
         Self::Key,
         Self::TrialEnding,
         Self::Renewal,
         Self::SeatsAdded,
         Self::UpdatesEnding,
         Self::UpdatesRenewed,
+        Self::Upgraded,
+        Self::Refunded,
         Self::PurchaseFailed,
         Self::PaymentFailed,
         Self::Cancelled,
@@ -108,6 +114,8 @@ impl Kind {
         match self {
             Self::Ending => Some(Feature::LicenseMails),
             Self::SeatAssigned => Some(Feature::AssignmentNotices),
+            Self::Upgraded => Some(Feature::LaterPurchases),
+            Self::Refunded => Some(Feature::PaymentNotices),
             Self::SignIn => Some(Feature::SignInLinks),
             Self::PurchaseFailed | Self::SeatsAdded | Self::UpdatesEnding | Self::UpdatesRenewed => {
                 Some(Feature::OneTimePurchases)
@@ -135,7 +143,7 @@ impl Kind {
             Self::Key => &[
                 "vendor", "customer", "product", "plan", "seats", "includes", "counted", "advice",
             ],
-            Self::Ended | Self::LicenseFull | Self::SeatsAdded | Self::SeatAssigned => {
+            Self::Ended | Self::LicenseFull | Self::SeatsAdded | Self::SeatAssigned | Self::Upgraded => {
                 &["vendor", "customer", "product", "plan", "seats", "includes", "counted"]
             }
             Self::TrialEnding
@@ -147,6 +155,7 @@ impl Kind {
             | Self::UpdatesRenewed => &[
                 "vendor", "customer", "product", "plan", "seats", "includes", "counted", "date",
             ],
+            Self::Refunded => &["vendor", "customer", "product", "outcome"],
             Self::Invitation => &["vendor", "customer", "date"],
             Self::AddressInUse | Self::PasswordReset | Self::SignIn | Self::PurchaseFailed => &["vendor", "customer"],
             Self::SignUp | Self::AccountExists | Self::Confirmation => &["vendor"],
@@ -279,6 +288,19 @@ impl Kind {
                 body: "We received your payment. Your license includes the versions of {product} that are released until \
                        {date}.\n\nYour license key stays the same.",
                 action: "Open your license",
+            },
+            Self::Upgraded => Definition {
+                name: "upgraded",
+                subject: "You now have {product} {plan}",
+                body: "We received your payment for the upgrade.\n\nPlan: {plan}\nIncludes: {includes}\n\nYour license key \
+                       stays the same. {product} gets the new plan at its next check.",
+                action: "Open your license",
+            },
+            Self::Refunded => Definition {
+                name: "refunded",
+                subject: "Your payment for {product} was refunded",
+                body: "We have refunded your payment for {product}. Your bank can take some days to show it.\n\n{outcome}",
+                action: "Open the portal",
             },
             Self::SeatAssigned => Definition {
                 name: "seat_assigned",

@@ -63,6 +63,10 @@ pub enum Notice {
     LicenseFull,
     /// More seats were bought.
     SeatsAdded,
+    /// An upgrade was bought.
+    Upgraded,
+    /// A one-time payment was refunded in full.
+    Refunded,
     /// The updates end soon.
     UpdatesEnding {
         /// Their end.
@@ -87,11 +91,13 @@ pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool
         Notice::Ended => (Kind::Ended, None, None),
         Notice::LicenseFull => (Kind::LicenseFull, None, None),
         Notice::SeatsAdded => (Kind::SeatsAdded, None, None),
+        Notice::Upgraded => (Kind::Upgraded, None, None),
+        Notice::Refunded => (Kind::Refunded, None, None),
         Notice::UpdatesEnding { until } => (Kind::UpdatesEnding, Some(until), None),
         Notice::UpdatesRenewed { until } => (Kind::UpdatesRenewed, Some(until), None),
     };
     let path = match kind {
-        Kind::Key | Kind::LicenseFull | Kind::Ending | Kind::SeatsAdded | Kind::UpdatesRenewed => {
+        Kind::Key | Kind::LicenseFull | Kind::Ending | Kind::SeatsAdded | Kind::UpdatesRenewed | Kind::Upgraded => {
             format!("/portal/licenses/{}", mail.license)
         }
         _ => "/portal/billing".to_owned(),

@@ -2,6 +2,7 @@
 
 use jiff::tz::TimeZone;
 use licensing::catalogue::Branding;
+use licensing::catalogue::LicenseStatus;
 use licensing::ledger::Ledger;
 use licensing::time::At;
 use usher_api::counting::{Count, LicenseKind, UNLIMITED};
@@ -221,12 +222,19 @@ fn values(ledger: &Ledger, message: &Message) -> Vec<(&'static str, String)> {
         let number = (seats < UNLIMITED).then(|| seats.to_string());
         let until = ledger.dates(license.id).updates_until;
         let updates = until.map(|until| format!(", updates until {}", day(until, &TimeZone::UTC)));
+        let includes = Count::included(ledger, license) + &updates.unwrap_or_default();
+        let has_ended = matches!(license.status, LicenseStatus::Revoked { .. })
+            || license.expires_at.is_some_and(|end| end <= ledger.at());
+        let outcome = match message.customer {
+            // The payer does not see a license that has moved.
+            Some(payer) if payer != license.customer => "The license belongs to another customer now.".to_owned(),
+            _ if has_ended => "Your license has ended.".to_owned(),
+            _ => format!("Your license now has the plan {}, with {includes}.", plan.name),
+        };
         values.extend([
+            ("outcome", outcome),
             ("seats", number.unwrap_or_else(|| "unlimited".to_owned())),
-            (
-                "includes",
-                Count::included(ledger, license) + &updates.unwrap_or_default(),
-            ),
+            ("includes", includes),
             ("counted", kind.seats().to_owned()),
             ("advice", key_advice(kind).to_owned()),
         ]);
@@ -256,6 +264,7 @@ fn examples(date: At) -> Vec<(&'static str, String)> {
         ("seats", "10"),
         ("includes", "10 seats"),
         ("counted", "seats"),
+        ("outcome", "Your license has ended."),
         ("advice", key_advice(LicenseKind::Floating)),
         ("date", &day(date, &TimeZone::UTC).to_string()),
     ];

@@ -74,6 +74,12 @@ pub enum EventType {
     /// A named seat was unassigned.
     #[serde(rename = "seat.unassigned")]
     SeatUnassigned,
+    /// A one-time payment has arrived.
+    #[serde(rename = "payment.succeeded")]
+    PaymentSucceeded,
+    /// All or a part of a one-time payment went back, by a refund or a lost dispute.
+    #[serde(rename = "payment.refunded")]
+    PaymentRefunded,
 }
 
 impl EventType {
@@ -82,6 +88,7 @@ impl EventType {
         match self {
             Self::ActivationCreated | Self::ActivationEnded | Self::LicenseUnitLimitReached => Feature::SeatEvents,
             Self::SeatAssigned | Self::SeatUnassigned => Feature::AssignmentNotices,
+            Self::PaymentSucceeded | Self::PaymentRefunded => Feature::PaymentNotices,
             _ => Feature::Documents,
         }
     }

@@ -39,7 +39,7 @@ function Purchase({ id }: { id: string }) {
   });
   const { status, license_id, key, mailed, checkout_url, buys } = purchase.data ?? {};
   if (status === 'complete' && license_id) {
-    if (buys === 'seats' || buys === 'updates') return <Added id={license_id} buys={buys} />;
+    if (buys && buys !== 'license') return <Added id={license_id} buys={buys} />;
     return <Ready id={license_id} mailed={mailed} known={key} />;
   }
   return (
@@ -67,7 +67,7 @@ function Purchase({ id }: { id: string }) {
 }
 
 /** After a payment for a license that the buyer already has. */
-function Added({ id, buys }: { id: string; buys: 'seats' | 'updates' }) {
+function Added({ id, buys }: { id: string; buys: 'seats' | 'updates' | 'upgrade' }) {
   const query = useQuery({ ...queries.license(id), staleTime: 0 });
   return (
     <ShopLayout title={buys === 'updates' ? 'Your updates are renewed' : 'Your license is updated'} narrow>

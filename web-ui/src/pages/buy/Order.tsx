@@ -160,10 +160,10 @@ function Existing({ chosen }: { chosen: Chosen }) {
                 </div>
               </Callout>
             )}
-            {all.some(({ sold }) => sold.source === 'one_time' && !sold.can_buy) && (
+            {all.some(({ sold }) => (sold.source === 'one_time' || sold.source === 'manual') && !sold.can_buy) && (
               <Callout tone="warn" title={`You already own ${chosen.offer.product_name}`}>
                 <div>
-                  This order is for a separate license. To add to yours or renew its updates, go to{' '}
+                  This order is for a separate license. To add to yours, upgrade it or renew its updates, go to{' '}
                   <Link to="/portal/billing">Billing</Link>.
                 </div>
               </Callout>

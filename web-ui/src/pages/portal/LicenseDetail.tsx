@@ -21,6 +21,7 @@ import { ActivationsPlot } from '../../computers/ActivationsPlot';
 import { Computers } from '../../computers/Computers';
 import { billingText } from '../../format/billing';
 import { furtherDates, overdueText } from '../../format/license';
+import { money } from '../../format/price';
 import { attemptCount, quantity } from '../../format/refusal';
 import { countsComputers, isUnlimited } from '../../format/seats';
 import { dateText } from '../../format/time';
@@ -74,10 +75,17 @@ function Shown({ license }: { license: License }) {
   const [key, setKey] = useState<string | null>(null);
   const isAdmin = usePermissions().support;
   const mayRotate = isAdmin && license.status !== 'revoked';
-  const why = WHY[license.status];
   const isActivated = countsComputers(license);
   // The Billing panel has that button already.
-  const addsOnce = useQuery({ ...billing.ofLicense(license.id), enabled: isAdmin }).data?.can_add_seats;
+  const sold = useQuery({ ...billing.ofLicense(license.id), enabled: isAdmin }).data;
+  const addsOnce = sold?.can_add_seats;
+  const refunded = sold?.can_buy
+    ? sold.payments.find(({ buys, state }) => buys === 'license' && state === 'refunded')
+    : undefined;
+  const why =
+    refunded && license.status === 'expired'
+      ? `This license has ended, because its payment of ${money(refunded.amount, refunded.currency)} was refunded.`
+      : WHY[license.status];
   const overdue = overdueText(license);
   const isFull = license.status === 'active' && license.seats.in_use >= license.seats.limit;
   const { isPrivate, licenses } = useHoldings();

@@ -1,0 +1,219 @@
+//! What can be bought for a license without a subscription, and for how many packs it is charged.
+
+use jiff::tz::TimeZone;
+use licensing::catalogue::{License, LicenseStatus};
+use licensing::id;
+use licensing::ledger::Ledger;
+use licensing::time::At;
+use licensing::version::Feature;
+use serde::Serialize;
+use usher_api::counting::LicenseKind;
+use usher_api::http::id::{Id, PlanId};
+use usher_api::http::time::Timestamp;
+use usher_api::time_zone;
+use usher_licenses::catalogue::archive::is_archived;
+use usher_node::documents;
+use utoipa::ToSchema;
+
+use crate::offer::{Offer, OfferKind, SEATS_MAX};
+use crate::one_time::order::Buys;
+use crate::one_time::owned::renewed;
+use crate::one_time::payment::Payment;
+use crate::one_time::upgrades::Chain;
+use crate::price::Price;
+use crate::record::{LicenseSource, Sale};
+use crate::terms::{LICENSE_SEATS_MAX, can_move, is_sellable, seats_of};
+
+/// Each reconciliation reads all payments of its license.
+const ADDITIONS_MAX: usize = 200;
+
+/// What a renewal of updates would cost and give now.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct UpdatesRenewal {
+    /// How many times the renewal price is charged.
+    pub(super) quantity: u32,
+    updates_until: Timestamp,
+    #[serde(skip)]
+    pub(super) days: u32,
+    /// The end of updates that a person has set.
+    #[serde(skip)]
+    pub(super) from: Option<At>,
+}
+
+/// A plan to which a license can be upgraded. It keeps its key, its computers and its updates.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct PlanUpgrade {
+    plan_id: PlanId,
+    plan_name: String,
+    prices: Vec<Price>,
+    /// How many times the price is charged.
+    pub(super) quantity: u32,
+    /// The seats that it adds, if the plan has more.
+    pub(super) seats: u32,
+}
+
+/// The days of an offer from a time on. An offer of whole years ends on the same date, also across a leap day.
+pub(super) fn calendar_days(from: At, days: u32) -> u32 {
+    let first = time_zone::day(from, &TimeZone::UTC);
+    let by_calendar = || {
+        let years = jiff::Span::new().try_years(days / 365).ok()?;
+        u32::try_from(first.until(first.checked_add(years).ok()?).ok()?.get_days()).ok()
+    };
+    days.is_multiple_of(365).then(by_calendar).flatten().unwrap_or(days)
+}
+
+/// Whether an upgrade can lead from one plan to another.
+pub(super) fn can_upgrade(ledger: &Ledger, from: id::PlanId, to: id::PlanId) -> bool {
+    from != to && can_move(ledger, from, to) && LicenseKind::of(ledger, from) == LicenseKind::of(ledger, to)
+}
+
+/// A working license that was paid once, imported or made by hand.
+pub(super) struct Extensible<'a> {
+    ledger: &'a Ledger,
+    license: &'a License,
+    sale: Sale,
+    offer: Offer,
+}
+
+impl<'a> Extensible<'a> {
+    pub(super) fn of(ledger: &'a Ledger, id: id::LicenseId) -> Option<Self> {
+        let license = ledger.license(id)?;
+        let sale = Sale::of(ledger, id).map_or_else(|| Sale::new(id, LicenseSource::Manual), |sale| sale.value);
+        let is_owned = match sale.source() {
+            LicenseSource::OneTime => Payment::of_license(ledger, id)?.is_valid(),
+            LicenseSource::Manual => ledger.supports(Feature::LaterPurchases) && is_sellable(ledger, license.plan),
+            LicenseSource::Free | LicenseSource::Trial | LicenseSource::Subscription => false,
+        };
+        let has_ended = license.expires_at.is_some_and(|end| end <= ledger.at());
+        let works = license.status == LicenseStatus::Active && !has_ended && !ledger.is_at_site(id);
+        (works && is_owned && sale.additions.len() < ADDITIONS_MAX).then(|| Self {
+            ledger,
+            license,
+            sale,
+            offer: Offer::for_owners(ledger, license.plan),
+        })
+    }
+
+    pub(super) const fn plan(&self) -> id::PlanId {
+        self.license.plan
+    }
+
+    /// Seats without a payment here count as whole packs only, so that one given in goodwill costs nothing.
+    fn in_packs(&self, seats: u32, plan: id::PlanId) -> u32 {
+        (seats / self.ledger.plan(plan).map_or(1, |plan| plan.terms.seats.max(1))).max(1)
+    }
+
+    /// For a license that was not bought here: as how many packs it counts without any order.
+    pub(super) fn base_packs(&self) -> Option<u32> {
+        let seats = seats_of(self.ledger, self.license);
+        // Nobody has paid for each of unlimited seats.
+        let first = || {
+            if seats < LICENSE_SEATS_MAX {
+                self.in_packs(seats, self.license.plan)
+            } else {
+                1
+            }
+        };
+        (self.sale.purchase.is_none()).then(|| self.sale.base.map_or_else(first, |base| base.packs))
+    }
+
+    /// The packs that were bought. Neither seats that a person gave nor an edit of the plan changes them.
+    fn packs(&self) -> u32 {
+        let ids = self.sale.purchase.iter().chain(&self.sale.additions);
+        let payments = ids.filter_map(|id| Payment::of(self.ledger, id));
+        let orders = payments
+            .filter(|payment| payment.value.is_valid())
+            .map(|payment| payment.value.order);
+        let bought = orders.filter(|order| matches!(order.buys, Buys::License | Buys::Seats));
+        let packs = bought.map(|order| order.packs.unwrap_or_else(|| self.in_packs(order.seats, order.plan)));
+        packs
+            .chain(self.base_packs())
+            .fold(0, u32::saturating_add)
+            .clamp(1, SEATS_MAX)
+    }
+
+    /// The payment that has decided its plan.
+    pub(super) fn last_step(&self) -> Option<String> {
+        let additions = Payment::added_to(self.ledger, &self.sale);
+        let chain = Chain::of(self.sale.purchase.as_deref(), &additions);
+        let upgrade = chain.counted.last().map(|upgrade| &upgrade.id);
+        upgrade.or(self.sale.purchase.as_ref()).cloned()
+    }
+
+    /// The most seats that can be added.
+    pub(super) fn room(&self) -> u32 {
+        self.offer.seats_max.saturating_sub(seats_of(self.ledger, self.license))
+    }
+
+    pub(super) fn can_add_seats(&self) -> bool {
+        self.offer.kind == OfferKind::OneTime && self.room() >= self.offer.pack(self.ledger)
+    }
+
+    pub(super) fn renewal(&self) -> Option<UpdatesRenewal> {
+        let (count, set) = (
+            self.offer.renewal_days()?,
+            self.ledger.dates(self.license.id).updates_until?,
+        );
+        let paid = if self.sale.is_owned() {
+            self.sale.updates_until?
+        } else {
+            set
+        };
+        let (until, now) = (set.max(paid), self.ledger.at());
+        let days = calendar_days(until.max(now), count);
+        Some(UpdatesRenewal {
+            quantity: self.packs(),
+            updates_until: Timestamp(renewed(until, now, days)),
+            days,
+            from: (set != paid).then_some(set),
+        })
+    }
+
+    pub(super) fn upgrade(&self, offer: &Offer) -> Option<PlanUpgrade> {
+        let (ledger, prices) = (self.ledger, offer.upgrade_prices(self.license.plan));
+        if prices.is_empty() || is_archived(ledger, offer.plan) || !can_upgrade(ledger, self.license.plan, offer.plan) {
+            return None;
+        }
+        let (quantity, owned) = (
+            self.packs(),
+            self.sale.seats.unwrap_or_else(|| seats_of(ledger, self.license)),
+        );
+        Some(PlanUpgrade {
+            plan_id: Id(offer.plan),
+            plan_name: ledger.plan(offer.plan)?.name.to_string(),
+            prices,
+            quantity,
+            seats: quantity
+                .saturating_mul(offer.pack(ledger))
+                .min(LICENSE_SEATS_MAX)
+                .saturating_sub(owned),
+        })
+    }
+
+    /// In the order of the shop.
+    pub(super) fn upgrades(&self) -> Vec<PlanUpgrade> {
+        let mut offers: Vec<_> = documents::all::<Offer>(self.ledger).map(|offer| offer.value).collect();
+        offers.sort_by_key(|offer| (offer.position, offer.prices.first().map(|price| price.unit_amount)));
+        offers.iter().filter_map(|offer| self.upgrade(offer)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn whole_years_of_updates_end_on_the_same_date() {
+        let from = |day| usher_api::http::time::day_begins(day).unwrap();
+        let days = [
+            ("2026-12-29", 365),
+            ("2027-12-29", 365),
+            ("2026-12-29", 730),
+            ("2027-12-29", 90),
+        ];
+        assert_eq!(
+            days.map(|(day, days)| calendar_days(from(day), days)),
+            [365, 366, 731, 90]
+        );
+    }
+}

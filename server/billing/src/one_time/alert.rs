@@ -1,0 +1,86 @@
+//! The one-time payments that a person must look at.
+
+use licensing::catalogue::LicenseStatus;
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+
+use super::order::Buys;
+use super::payment::{COMPARED, Payment, PaymentState};
+use super::upgrades::Chain;
+use crate::record::{DEBIT_MAX, LOST_SHOWN, Sale};
+use crate::wanted::Block;
+
+impl Payment {
+    /// Why an upgrade and its license disagree.
+    fn upgrade_alert(&self, ledger: &Ledger, license: LicenseId) -> Option<&'static str> {
+        let (sale, plan) = (Sale::of(ledger, license)?.value, ledger.license(license)?.plan);
+        let additions = Self::added_to(ledger, &sale);
+        let chain = Chain::of(sale.purchase.as_deref(), &additions);
+        if !self.is_valid() {
+            let is_stuck =
+                chain.undone.is_some_and(|undone| undone.id == self.id) && Some(plan) != self.order.from_plan;
+            return (is_stuck || (chain.counts(self) && Some(plan) != self.order.from_plan)).then_some(
+                "The upgrade was returned, but its license did not go back, because it was changed or more was bought for it. \
+                 Choose its plan.",
+            );
+        }
+        let is_last = chain.counted.last().is_some_and(|last| last.id == self.id);
+        if !chain.counts(self) || (is_last && plan != self.order.plan) {
+            return Some("The license does not have this upgrade, because it got another plan. Consider a refund.");
+        }
+        let all = additions.iter().cloned().chain(Self::of_license(ledger, license));
+        let earlier = all
+            .filter(|other| other.is_valid() && other.order.plan != self.order.plan && other.order.from_plan.is_none());
+        let packs = earlier
+            .filter_map(|other| other.order.packs)
+            .chain(sale.base.map(|base| base.packs));
+        (is_last && Some(packs.fold(0, u32::saturating_add)) > self.order.packs)
+            .then_some("Seats of the earlier plan were bought while the upgrade was open, and it did not pay for them.")
+    }
+
+    /// Whether its license does not have what it buys.
+    fn is_unused(&self, ledger: &Ledger, license: LicenseId) -> bool {
+        let purchase = Self::of_license(ledger, license).filter(Self::is_valid);
+        let base = Sale::of(ledger, license).and_then(|sale| sale.value.base);
+        let of_purchase = purchase.as_ref().map(|purchase| purchase.order.updates_days.is_some());
+        let Some(updates_end) = of_purchase.or(base.map(|base| base.updates_until.is_some())) else {
+            return true;
+        };
+        let status = ledger.license(license).map(|license| &license.status);
+        // A suspension for a dispute has its own alert.
+        let is_stopped = status.is_some_and(|status| {
+            *status != LicenseStatus::Active && !status.is_suspended_for(Block::Disputed.reason())
+        });
+        match self.order.buys {
+            Buys::License => purchase.is_none_or(|purchase| purchase.id != self.id),
+            Buys::Seats | Buys::Upgrade => is_stopped,
+            Buys::Updates => is_stopped || !updates_end,
+        }
+    }
+
+    /// Why the vendor should look at it.
+    pub fn alert(&self, ledger: &Ledger) -> Option<&'static str> {
+        let age = ledger.at().since(self.paid_at);
+        let is_just_lost = self.lost_at.is_some_and(|at| ledger.at().since(at) < LOST_SHOWN);
+        let of_upgrade = self
+            .license
+            .filter(|_| self.order.buys == Buys::Upgrade && age < COMPARED);
+        if let Some(alert) = of_upgrade.and_then(|license| self.upgrade_alert(ledger, license)) {
+            return Some(alert);
+        }
+        Some(match (self.state, self.license) {
+            (PaymentState::Paid, None) => {
+                "It has no license, because its customer or its plan is unknown or cannot be sold. Refund it, and ask \
+                 the buyer to order again."
+            }
+            (PaymentState::Paid, Some(license)) if age < COMPARED && self.is_unused(ledger, license) => {
+                "It adds nothing to its license, which is suspended, has ended or is paid for in another way. Consider a refund."
+            }
+            (PaymentState::Pending, _) if age > DEBIT_MAX => "The payment has not arrived in two weeks.",
+            (PaymentState::Disputed, _) => self.state.explanation(),
+            (PaymentState::Lost, _) if is_just_lost => self.state.explanation(),
+            _ if is_just_lost => "A dispute about part of the payment was lost. The license is unchanged.",
+            _ => return None,
+        })
+    }
+}

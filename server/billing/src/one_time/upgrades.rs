@@ -1,0 +1,51 @@
+//! Which upgrades of a license count. Each later order names the payment that had decided the license's plan, so the
+//! upgrades form a chain, in whatever order they are seen.
+
+use super::order::Buys;
+use super::payment::Payment;
+
+/// The upgrades that count, from the first on, and then a returned one that would have followed them.
+pub(crate) struct Chain<'a> {
+    pub(crate) counted: Vec<&'a Payment>,
+    pub(crate) undone: Option<&'a Payment>,
+}
+
+impl<'a> Chain<'a> {
+    /// `purchase` is the id of the payment that has bought the license. Of two upgrades for one step, the first counts.
+    pub(crate) fn of(purchase: Option<&'a str>, additions: &'a [Payment]) -> Self {
+        let mut upgrades: Vec<_> = additions
+            .iter()
+            .filter(|payment| payment.order.buys == Buys::Upgrade)
+            .collect();
+        upgrades.sort_by_key(|payment| (payment.paid_at, &payment.id));
+        let (mut counted, mut last) = (Vec::new(), purchase);
+        loop {
+            let next = || {
+                upgrades
+                    .iter()
+                    .copied()
+                    .filter(|upgrade| upgrade.order.builds_on.as_deref() == last)
+            };
+            let valid = next().find(|upgrade| upgrade.is_valid());
+            let Some(upgrade) = valid.or_else(|| next().find(|upgrade| stays(upgrade, additions))) else {
+                let undone = next().find(|upgrade| upgrade.is_returned());
+                return Self { counted, undone };
+            };
+            counted.push(upgrade);
+            last = Some(&upgrade.id);
+        }
+    }
+
+    pub(crate) fn counts(&self, upgrade: &Payment) -> bool {
+        self.counted.iter().any(|counted| counted.id == upgrade.id)
+    }
+}
+
+/// Whether a returned upgrade stays, because something was bought for its plan before it went back.
+fn stays(upgrade: &Payment, additions: &[Payment]) -> bool {
+    let builds_on_it = |later: &&Payment| {
+        later.order.builds_on.as_ref() == Some(&upgrade.id) && Some(later.paid_at) <= upgrade.returned_at
+    };
+    let mut later = additions.iter().filter(builds_on_it);
+    later.any(|later| later.is_valid() || stays(later, additions))
+}

@@ -1,0 +1,187 @@
+"""What the owner of a license buys later, and what a refund takes back."""
+
+from pathlib import Path
+
+import pytest
+from usher_kit import until
+
+from .receiver import ALLOW_LOOPBACK, Receiver
+from .relay import Relay
+from .servers import one_node
+from .stand_in import Json, Stripe
+from .test_billing_one_time import Shop, add_plan, next_year
+from .vendor import Vendor, acquire, seconds
+
+
+def offer_upgrade(shop: Shop, code: str = "studio", seats: int = 5, after: str = "home") -> str:
+    plan = add_plan(shop.vendor.usher, code, seat="activation", seats=seats)
+    full, upgrade, renewal = (shop.stripe.add_price(code, amount, "once") for amount in (9900, 5000, 2900))
+    upgrades = [{"from_plan": f"coditect:{after}", "price": upgrade}]
+    shop.vendor.offer(
+        code, kind="one_time", prices=[full], upgrades=upgrades, updates_days=365, renewal_prices=[renewal]
+    )
+    return plan
+
+
+def seen(shop: Shop, license: str) -> tuple[str, str, int]:
+    shop.vendor.settle()
+    found = shop.buyer.must("GET", f"/licenses/{license}")
+    return found["status"], found["plan"]["code"], found["seats"]["limit"]
+
+
+def charged(shop: Shop, purchase: Json) -> int:
+    return int(shop.stripe.call("GET", f"/v1/charges/{purchase['charge']}")["amount"])
+
+
+def alerts(shop: Shop) -> list[str]:
+    shop.vendor.settle()
+    return [each["id"] for each in shop.vendor.usher.must("GET", "/billing/figures")["payment_alerts"]]
+
+
+def test_a_renewal_costs_what_was_bought_also_when_the_plan_is_not_for_sale(vendor: Vendor) -> None:
+    shop, usher = Shop(vendor), vendor.usher
+    license = shop.buy(seats=6)["license_id"]
+    usher.must("PATCH", f"/licenses/{license}", {"seats": 7})
+    usher.must("PATCH", f"/plans/{shop.plan}", {"seats": 1})
+    vendor.offer("home", kind="not_for_sale")
+    assert shop.order().status == 400
+    assert charged(shop, shop.buy(buys="updates", license_id=license)) == 2 * 1900
+
+
+def test_an_imported_license_buys_everything_and_no_refund_takes_what_it_had(vendor: Vendor) -> None:
+    shop, usher, now = Shop(vendor), vendor.usher, vendor.stripe.store.now
+    terms = {"seats": 4, "updates_until": "2020-01-31", "expires_at": "2099-01-01T00:00:00Z"}
+    made = usher.must(
+        "POST", "/licenses", {"plan": shop.plan, "customer": shop.buyer.must("GET", "/me")["customer"]} | terms
+    )
+    license, studio = made["id"], offer_upgrade(shop)
+    bought = [shop.buy(buys=buys, license_id=license) for buys in ("updates", "seats")]
+    assert shop.terms(license) == ("active", 7, next_year(now))
+    bought.append(shop.buy(buys="upgrade", license_id=license, plan_id=studio))
+    assert seen(shop, license) == ("active", "studio", 10)
+    assert [charged(shop, purchase) for purchase in bought] == [1900, 4900, 2 * 5000]
+    assert acquire(usher, made["license_key"]) == "granted" and alerts(shop) == []
+    assert not shop.buyer.must("GET", f"/licenses/{license}/billing")["can_buy"]
+    assert len(shop.buyer.must("GET", f"/licenses/{license}/billing/invoices")["items"]) == 3
+
+    for purchase in bought:
+        shop.refund(purchase)
+    assert shop.terms(license) == ("active", 4, seconds(made["updates_until"]))
+    after = usher.must("GET", f"/licenses/{license}")
+    assert (after["plan"]["code"], after["expires_at"]) == ("home", made["expires_at"])
+
+
+@pytest.mark.parametrize("since", ["nothing", "a renewal", "a change by staff"])
+def test_a_returned_upgrade_restores_the_plan_or_alerts(vendor: Vendor, since: str) -> None:
+    shop = Shop(vendor)
+    first, studio = shop.buy(), offer_upgrade(shop)
+    license = first["license_id"]
+    [offered] = shop.buyer.must("GET", f"/licenses/{license}/billing")["upgrades"]
+    assert (offered["plan_id"], offered["quantity"], offered["seats"]) == (studio, 1, 2)
+    upgrade = shop.buy(buys="upgrade", license_id=license, plan_id=studio)
+    assert upgrade["key"] == first["key"] and seen(shop, license) == ("active", "studio", 5)
+    assert shop.order(buys="upgrade", license_id=license, plan_id=studio).status == 409
+    if since == "a renewal":
+        assert charged(shop, shop.buy(buys="updates", license_id=license, plan_id=studio)) == 2900
+    if since == "a change by staff":
+        vendor.usher.must("PATCH", f"/licenses/{license}", {"plan": offer_upgrade(shop, "master")})
+    shop.refund(upgrade)
+    plan = {"nothing": "home", "a renewal": "studio", "a change by staff": "master"}[since]
+    assert seen(shop, license)[1] == plan
+    assert alerts(shop) == ([] if since == "nothing" else [upgrade["id"]])
+    if since == "nothing":
+        shop.buy(buys="updates", license_id=license)
+        assert seen(shop, license) == ("active", "home", 3)
+
+
+@pytest.mark.parametrize("order", [(0, 1), (1, 0)])
+def test_two_returned_upgrades_leave_the_first_plan(vendor: Vendor, order: tuple[int, int]) -> None:
+    shop = Shop(vendor)
+    license = shop.buy()["license_id"]
+    plans = [offer_upgrade(shop), offer_upgrade(shop, "master", 8, after="studio")]
+    upgrades = [shop.buy(buys="upgrade", license_id=license, plan_id=plan) for plan in plans]
+    assert seen(shop, license) == ("active", "master", 8)
+    for place in order:
+        shop.refund(upgrades[place])
+        vendor.settle()
+    assert seen(shop, license) == ("active", "home", 3) and alerts(shop) == []
+
+
+def test_of_two_upgrades_for_one_step_the_second_gets_an_alert(vendor: Vendor, stripe: Stripe) -> None:
+    shop = Shop(vendor)
+    license, other = (shop.buy()["license_id"] for _ in range(2))
+    order = {"buys": "upgrade", "plan_id": offer_upgrade(shop)}
+    # The page for another license keeps usher from closing the first.
+    late, _, early = (shop.order(license_id=each, **order).body["id"] for each in (license, other, license))
+    stripe.pay_checkout(early)
+    stripe.store.now += 1
+    charge = stripe.pay_checkout(late)
+    assert seen(shop, license) == ("active", "studio", 5) and alerts(shop) == [late]
+    shop.refund({"charge": charge})
+    assert seen(shop, license) == ("active", "studio", 5) and alerts(shop) == []
+
+
+def test_an_upgrade_takes_no_seats_and_none_are_bought_while_it_is_pending(vendor: Vendor, stripe: Stripe) -> None:
+    shop = Shop(vendor)
+    made = {"plan": shop.plan, "customer": shop.buyer.must("GET", "/me")["customer"]}
+    license = vendor.usher.must("POST", "/licenses", made)["id"]
+    purchase = shop.order(buys="upgrade", license_id=license, plan_id=offer_upgrade(shop, seats=1)).body["id"]
+    stripe.pay_checkout(purchase, by_debit=True)
+    vendor.settle()
+    assert shop.order(buys="seats", license_id=license).status == 409
+    stripe.settle_payment(purchase, True)
+    assert seen(shop, license) == ("active", "studio", 3)
+
+
+def test_an_upgrade_needs_a_plan_of_the_same_kind_and_an_own_license(vendor: Vendor) -> None:
+    shop = Shop(vendor)
+    offer = {
+        "kind": "one_time",
+        "prices": [shop.price],
+        "upgrades": [{"from_plan": "coditect:pro", "price": shop.price}],
+    }
+    assert "same product and kind" in str(vendor.usher.call("PUT", f"/plans/{shop.plan}/offer", offer).body)
+    order = {"plan_id": offer_upgrade(shop), "buys": "upgrade", "license_id": shop.buy()["license_id"]}
+    assert vendor.admin().call("POST", "/billing/purchases", order).status == 404
+
+
+@pytest.mark.parametrize(
+    ("outcome", "status"), [("nearly all", "expired"), ("resolution", "expired"), ("block", "active")]
+)
+def test_a_dispute_that_takes_the_money_ends_the_license(
+    vendor: Vendor, stripe: Stripe, outcome: str, status: str
+) -> None:
+    shop = Shop(vendor)
+    bought = shop.buy()
+    if outcome == "nearly all":
+        stripe.close_dispute(stripe.open_dispute(bought["charge"], 4850), won=False)
+    else:
+        stripe.prevent_dispute(stripe.open_dispute(bought["charge"]), outcome)
+    assert shop.terms(bought["license_id"])[0] == status
+
+
+def test_a_refund_is_called_a_refund(
+    binary: Path, tmp_path: Path, stripe: Stripe, receiver: Receiver, relay: Relay
+) -> None:
+    with one_node(binary, tmp_path, f"stripe.api_url={stripe.url}", ALLOW_LOOPBACK) as usher:
+        events = ["payment.succeeded", "payment.refunded"]
+        secret = usher.must("POST", "/webhooks", {"url": receiver.url, "events": events})["secret"]
+        shop = Shop(Vendor(usher, stripe))
+        usher.must("PUT", "/mail/settings", relay.settings())
+        bought = shop.buy()
+        for part in ({"amount": 900}, {}):
+            shop.refund(bought, **part)
+            shop.vendor.settle()
+        until(lambda: len(receiver.requests) == 3, "the events")
+        sent = [request.verified(secret) for request in receiver.requests]
+        assert sorted((event["data"]["amount_returned"], event["type"]) for event in sent) == [
+            (0, "payment.succeeded"),
+            (900, "payment.refunded"),
+            (4900, "payment.refunded"),
+        ]
+        assert relay.text("it@buyer1.example", 1).startswith("We have refunded your payment")
+        assert "Your license has ended." in relay.text("it@buyer1.example", 1)
+        license = bought["license_id"]
+        [invoice] = shop.buyer.must("GET", f"/licenses/{license}/billing/invoices")["items"]
+        assert invoice["returned"] == 4900
+        assert len(usher.must("GET", f"/audit?about={license}&command=refund_payment")["items"]) == 2
