@@ -1,7 +1,7 @@
 """A busy license of each kind, and the text of every page, mail and command for it.
 
-The texts are in the folder `kinds`. After a change, run this with UPDATE_SNAPSHOTS=1, and read the difference as a buyer would.
-With PICTURES=folder, every page is also checked and photographed on a phone.
+The texts are in the folder `kinds`. After a change, run this with UPDATE_SNAPSHOTS=1, and read the difference as a
+buyer would. With PICTURES=folder, every page is also checked and photographed on a phone.
 """
 
 import contextlib
@@ -28,14 +28,18 @@ SNAPSHOTS = Path(__file__).with_name("kinds")
 TEXT = """() => {
   const main = document.querySelector('main') ?? document.body;
   const plots = [...main.querySelectorAll('svg, tbody')];
-  const sorted = (body) => new Option([...body.rows].map((row) => row.innerText.trim().replace(/\\s*[\\n\\t]\\s*/g, ' | ')).sort().map((row) => `¶- ${row}`).join(''));
-  const rows = [...main.querySelectorAll('tbody')].filter((body) => body.checkVisibility()).map((body) => body.closest('table').insertAdjacentElement('afterend', sorted(body)));
-  const marks = [...main.querySelectorAll('.panel')].map((panel) => panel.insertAdjacentElement('beforebegin', new Option('¶')));
+  const line = (row) => row.innerText.trim().replace(/\\s*[\\n\\t]\\s*/g, ' | ');
+  const sorted = (body) => new Option([...body.rows].map(line).sort().map((row) => `¶- ${row}`).join(''));
+  const rows = [...main.querySelectorAll('tbody')].filter((body) => body.checkVisibility())
+    .map((body) => body.closest('table').insertAdjacentElement('afterend', sorted(body)));
+  const marks = [...main.querySelectorAll('.panel')]
+    .map((panel) => panel.insertAdjacentElement('beforebegin', new Option('¶')));
   for (const plot of plots) plot.style.display = 'none';
   const text = main.innerText;
   for (const plot of plots) plot.style.display = '';
   for (const mark of [...marks, ...rows]) mark.remove();
-  const navigation = [...document.querySelectorAll('nav[aria-label=Main] a[href*=portal]')].map((link) => link.textContent);
+  const navigation = [...document.querySelectorAll('nav[aria-label=Main] a[href*=portal]')]
+    .map((link) => link.textContent);
   return [navigation.join('\\n'), ...text.split('¶')]
     .map((part) => part.trim().split(/\\s*[\\n\\t]\\s*/).join(' | '))
     .filter(Boolean)
