@@ -16,13 +16,22 @@ type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
 /// A cell, as far as it was read.
 #[derive(Default)]
 struct Cell {
-    is_text: bool,
+    content: Content,
     has_formula: bool,
     is_in_value: bool,
     /// Whether its stored value is 0. `None` if it has none.
     is_zero: Option<bool>,
-    is_shared: bool,
     is_partly_struck: bool,
+}
+
+/// What a cell's type says about its value.
+#[derive(Default, PartialEq, Eq)]
+enum Content {
+    Text,
+    /// The number of a shared text.
+    Shared,
+    #[default]
+    Other,
 }
 
 /// What a sheet's cells refer to.
@@ -99,8 +108,11 @@ fn of_sheet(archive: &mut Archive<'_>, part: &str, workbook: &Workbook) -> Resul
                         .and_then(|name| place(&name))
                         .unwrap_or((row, column));
                     cell = Cell {
-                        is_text: matches!(attribute(tag, "t")?.as_deref(), Some("str" | "inlineStr")),
-                        is_shared: attribute(tag, "t")?.as_deref() == Some("s"),
+                        content: match attribute(tag, "t")?.as_deref() {
+                            Some("str" | "inlineStr") => Content::Text,
+                            Some("s") => Content::Shared,
+                            _ => Content::Other,
+                        },
                         ..Cell::default()
                     };
                 }
@@ -126,12 +138,12 @@ fn of_sheet(archive: &mut Archive<'_>, part: &str, workbook: &Workbook) -> Resul
             Event::Text(text) if cell.is_in_value => {
                 let value = text.xml10_content();
                 let is_struck = |index| workbook.partly_struck.binary_search(&index).is_ok();
-                cell.is_partly_struck = cell.is_shared && value.parse().is_ok_and(is_struck);
+                cell.is_partly_struck = cell.content == Content::Shared && value.parse().is_ok_and(is_struck);
                 cell.is_zero = Some(value == "0");
             }
             Event::End(tag) if tag.local_name().as_ref() == "c" => {
                 let is_missing = cell.is_zero.is_none_or(|is_zero| is_zero && workbook.has_placeholders);
-                if cell.has_formula && !cell.is_text && is_missing {
+                if cell.has_formula && cell.content != Content::Text && is_missing {
                     layout.replace(row, column, NOT_CALCULATED)?;
                 } else if cell.is_partly_struck {
                     layout.replace(row, column, PARTLY_STRUCK)?;
