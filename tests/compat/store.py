@@ -32,6 +32,17 @@ LISTS = (
 
 # A mail is shown with the present wording, which adds this paragraph to key mails.
 ACTIVATION_TEXT = "Enter this key in CODITECT.\n\n"
+# The default wording is not stored. These parts of it have changed.
+REWORDED = {
+    "Seats: {seats}\n\nAnyone who has the key can use your seats, so share it only with your team.": (
+        "Includes: {includes}\n\n{advice}"
+    ),
+    "Seats: {seats}": "Includes: {includes}",
+    "Seats: 3\n": "Includes: 3 seats\n",
+    "use your seats": "use your license",
+    "Your team is running out of seats for {product}": "Your license for {product} is running out of {counted}",
+    " because every seat was in use": ", because all {counted} of the license were in use",
+}
 # Members that change as time passes, as the node is used, or with its address.
 VOLATILE = {
     *("beat_at", "last_beat_at", "last_heartbeat_at", "last_seen_at", "last_used_at", "used_at", "server_time"),
@@ -170,8 +181,16 @@ def differences(old: Any, new: Any, path: str = "") -> Iterator[str]:
         path.startswith(".mails[") and path.endswith("].text") and ACTIVATION_TEXT in new and ACTIVATION_TEXT not in old
     ):
         yield from differences(old, new.replace(ACTIVATION_TEXT, ""), path)
+    elif path.startswith(".mail") and isinstance(old, str) and old != new and reworded(old) != old:
+        yield from differences(reworded(old), new, path)
     elif old != new and path != ".retention.at":
         yield f"{path} was {old!r} and is {new!r}"
+
+
+def reworded(text: str) -> str:
+    for old, new in REWORDED.items():
+        text = text.replace(old, new)
+    return text
 
 
 def name(item: Any, place: int) -> Any:

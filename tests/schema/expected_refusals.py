@@ -69,7 +69,7 @@ EXPECTED = [
     Expected("invalid period", "get_activations_by_day", "from", "^give a time before the end"),
     # The settings of a plan depend on its kind of seat and on each other, and the dates of a license on its plan.
     Expected("does not match the seat", "*_plan", "*", "^only activations have|^activations (work offline|count)"),
-    Expected("no endless certificate", "*_plan", "offline_for_seconds", "^forever needs an endless certificate"),
+    Expected("no endless certificate", "*_plan", "offline_for_seconds", "only with an endless certificate"),
     Expected("the plan has licenses", "change_plan", "seat", "its kind of seat cannot change"),
     Expected("does not match the time offline", "*_plan", "*_seconds", "a machine (that )?runs offline"),
     Expected("does not match the plan", "*_license", "*_seconds", "^each machine's trial ends"),
@@ -105,6 +105,11 @@ EXPECTED = [
     Expected("not valid for SMTP", "start_sign_up", "email", "^mail cannot be sent to it"),
     # The fields of an offer depend on its kind, and those of a purchase on the offer and the caller.
     Expected("does not match the kind", "set_offer", "*", "^does not apply to this kind|for the kinds subscription"),
+    Expected("does not match the kind", "set_offer", "*", "for the kind one_time|^only for the kinds subscription"),
+    Expected("does not match the plan", "set_offer", "updates_days", "^the plan has [0-9]+ days"),
+    Expected("no discount", "*purchase", "code", "^this discount code"),
+    Expected("one of two", "*", "customer", "^send either this or `person`"),
+    Expected("no person", "*", "person", "^expected the id of a person"),
     Expected("below the minimum", "set_offer", "seats_max", "^expected [0-9]+ to "),
     Expected("required for staff", "*", "customer_id", "^missing; the vendor's staff"),
     Expected("does not match the offer", "*purchase", "*", "^this plan is not for|^only for paid|^it is for another"),

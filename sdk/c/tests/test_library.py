@@ -33,7 +33,9 @@ def test_careless_use_has_no_leak_no_error_and_no_output(server, case):
 
 
 def test_a_plugin_is_unloaded_1000_times_while_it_holds_a_seat(server):
-    ended = run(PROGRAMS / "host", PROGRAMS / "examples/libplugin.so", server=server)
+    # The leak check can crash when it reads the thread-local storage of libraries that were unloaded.
+    options = {"ASAN_OPTIONS": "intercept_tls_get_addr=0"}
+    ended = run(PROGRAMS / "host", PROGRAMS / "examples/libplugin.so", server=server, **options)
     assert (ended.stderr, len(server.requests), server.seats_in_use) == ("", 2000, 0)
 
 
