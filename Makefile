@@ -26,7 +26,7 @@ LAST_RELEASE := $(TARGET)/released/$(lastword $(RELEASES))/usher
 RELEASE := RUSTFLAGS= cargo build --package usher --release --locked --quiet
 
 # The example is named so that the dependencies get the features that they have in the tests, and are compiled once.
-DEBUG_BUILD := cargo build --locked --workspace --example verdicts
+DEBUG_BUILD := cargo build --locked --workspace --example verdicts --example values
 
 VENV := .venv
 PYTHON := $(VENV)/bin/python

@@ -35,6 +35,7 @@ pub mod activation;
 pub mod catalogue;
 pub mod cluster;
 pub mod document;
+pub mod erasure;
 pub mod history;
 pub mod loan;
 pub mod people;

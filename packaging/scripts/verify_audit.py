@@ -103,18 +103,24 @@ class Tree:
     """The tree of RFC 6962, as a stack of complete subtrees with their sizes."""
 
     def __init__(self) -> None:
-        self.size = self.deleted = 0
+        self.size = self.deleted = self.erased = 0
+        self.ends_with_record = False
         self.complete_from: str | None = None  # the time of the first record after the last deleted one
         self._stack: list[tuple[int, bytes]] = []
 
     def add(self, line: bytes) -> None:
-        if line.startswith(b'{"deleted":'):
-            shown = exactly(line, "deleted", "index", "hash")
-            size, digest = shown["deleted"], bytes.fromhex(shown["hash"])
+        why = "deleted" if line.startswith(b'{"deleted":') else "erased" if line.startswith(b'{"erased":') else None
+        self.ends_with_record = why is None
+        if why:
+            shown = exactly(line, why, "index", "hash")
+            size, digest = shown[why], bytes.fromhex(shown["hash"])
             require(
                 size > 0 and (size | self.size) & (size - 1) == 0 and len(digest) == 32, "it is no complete subtree"
             )
-            self.deleted, self.complete_from = self.deleted + size, None
+            if why == "erased":
+                self.erased += size
+            else:
+                self.deleted, self.complete_from = self.deleted + size, None
         else:
             shown = json.loads(line.decode())
             leaf = b64decode(shown["leaf"])
@@ -158,7 +164,7 @@ def verify(export: BinaryIO, roots: Any, earlier: Sequence[Any] = ()) -> dict[st
             tree.add(line)
             while ahead and ahead[-1]["size"] <= tree.size:
                 kept = ahead.pop()
-                require(tree.complete_from, "the last record of a checkpoint was deleted")
+                require(tree.ends_with_record, "the last record of a checkpoint was deleted")
                 require(
                     (kept["size"], kept["root"]) == (tree.size, tree.root()), "the records differ from a checkpoint"
                 )
@@ -170,7 +176,7 @@ def verify(export: BinaryIO, roots: Any, earlier: Sequence[Any] = ()) -> dict[st
     except MALFORMED as error:
         raise Invalid(f"line {number}: it is malformed ({type(error).__name__})") from error
     deleted = {"deleted": tree.deleted, "complete_from": tree.complete_from if tree.deleted else None}
-    return {"cluster": certificate["sub"], "records": tree.size, **deleted, "root": last["root"]}
+    return {"cluster": certificate["sub"], "records": tree.size, **deleted, "erased": tree.erased, "root": last["root"]}
 
 
 def main() -> None:

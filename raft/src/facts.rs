@@ -9,7 +9,8 @@ use crate::log::Log;
 use crate::machine::Machine;
 use crate::wire::NodeFacts;
 
-type About = watch::Sender<Box<dyn Fn() -> Vec<u8> + Send + Sync>>;
+/// Its argument says whether the node is still erasing.
+type About = watch::Sender<Box<dyn Fn(bool) -> Vec<u8> + Send + Sync>>;
 
 /// The source of a node's facts.
 #[derive(Clone)]
@@ -29,7 +30,7 @@ impl Facts {
             log_bytes: self.log.stats().file_bytes,
             disk_free_bytes: self.disk.free_bytes().ok(),
             wall_ms,
-            about: self.about.borrow()(),
+            about: self.about.borrow()(self.machine.is_erasing()),
         }
     }
 }

@@ -17,6 +17,7 @@ mod compare_ledgers;
 mod digests;
 mod discovery;
 mod entry_cache;
+mod erasures;
 mod error;
 mod facts;
 mod feed;

@@ -25,6 +25,7 @@ use storage::snapshot::{Incoming, Snapshot as SnapshotFile, Snapshots};
 use tokio::sync::{broadcast, watch};
 
 use crate::digests::Digests;
+use crate::erasures::Erasures;
 use crate::feed::{Feed, SessionUpdate};
 use crate::snapshot_room::SnapshotRoom;
 use crate::stored::{damaged, decode, encode};
@@ -65,6 +66,7 @@ struct Shared {
     /// When the last snapshot was built, and how long that took.
     built: watch::Sender<Option<(At, Duration)>>,
     room: SnapshotRoom,
+    erasures: Erasures,
 }
 
 #[derive(Default)]
@@ -95,7 +97,7 @@ impl State {
             EntryPayload::Blank => Answers::default(),
             EntryPayload::Normal(batch) => {
                 let applied = self.ledger.apply(&batch.0);
-                log_commands(&batch.0.proposals, &applied);
+                log_commands(&self.ledger, &batch.0.proposals, &applied);
                 Answers(applied)
             }
             EntryPayload::Membership(members) => {
@@ -111,18 +113,22 @@ impl State {
 }
 
 /// Writes a line for each command, so that a request can be followed through the logs of all nodes.
-fn log_commands(proposals: &[Proposal], applied: &[Applied]) {
+fn log_commands(ledger: &Ledger, proposals: &[Proposal], applied: &[Applied]) {
     if !tracing::enabled!(target: "requests", tracing::Level::DEBUG) {
         return;
     }
     for (proposal, applied) in proposals.iter().zip(applied) {
         if !matches!(proposal.command, Command::Tick) {
+            let rejected = matches!(applied.outcome, Outcome::Rejected(_));
+            let id = proposal.request.map(|request| request.id);
+            let is_refusal = rejected && proposal.command.is_acquire();
+            let refusal = id.filter(|_| is_refusal).map(|id| ledger.refusal_id(id, applied.seq));
             tracing::debug!(
                 target: "requests",
-                request_id = proposal.request.map(|request| tracing::field::display(request.id)),
+                request_id = refusal.or(id).map(tracing::field::display),
                 seq = applied.seq.get(),
                 command = proposal.command.name(),
-                rejected = matches!(applied.outcome, Outcome::Rejected(_)),
+                rejected,
                 "applied"
             );
         }
@@ -157,6 +163,7 @@ impl Machine {
         let index = state.index();
         Ok(Self {
             shared: Arc::new(Shared {
+                erasures: Erasures::at_start(&state.ledger, index),
                 state: Mutex::new(state),
                 file,
                 snapshots,
@@ -222,6 +229,15 @@ impl Machine {
     pub(crate) fn snapshot_bytes(&self) -> u64 {
         let current = self.shared.snapshots.current();
         current.and_then(|snapshot| snapshot.bytes().ok()).unwrap_or(0)
+    }
+
+    pub(crate) fn erasures(&self) -> &Erasures {
+        &self.shared.erasures
+    }
+
+    /// Whether the files of this node may still have data that the ledger has erased.
+    pub(crate) fn is_erasing(&self) -> bool {
+        self.shared.erasures.is_pending(self.shared.file.swept_erasure())
     }
 
     pub(crate) fn room(&self) -> &SnapshotRoom {
@@ -429,6 +445,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
                 if state.ledger.tickets_called() != called {
                     self.shared.turns.call(&state.ledger);
                 }
+                self.shared.erasures.note(&state.ledger, id.index());
                 (answers, state.ledger.cluster_version() > before)
             };
             if is_raised {
@@ -478,6 +495,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
             self.shared.room.note_change();
         }
         self.shared.applied.send_replace(index);
+        self.ledger(|ledger| self.shared.erasures.note(ledger, index));
         self.shared.feed.send_reload();
         self.ledger(|ledger| self.shared.turns.call(ledger));
         Ok(())

@@ -1,5 +1,5 @@
-//! Keeps the log short: asks for a snapshot when it has grown large, and removes the entries that a snapshot covers, a few at a
-//! time.
+//! Keeps the log short: asks for a snapshot when it has grown large or has erased data, and removes the entries that a snapshot
+//! covers, a few at a time.
 //!
 //! openraft counts only entries. It would also remove them all in one write, and commits nothing meanwhile. All nodes build
 //! their snapshots at about the same entry, so the whole cluster would stand still.
@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use openraft::rt::WatchReceiver;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::log::Log;
 use crate::machine::{Machine, Raft};
@@ -24,24 +24,37 @@ const PAUSE_TIMES: u32 = 9;
 /// The longest pause, and the longest wait for a step: a leader postpones it while it sends those entries to a follower.
 const WAIT_MAX: Duration = Duration::from_millis(500);
 
+/// An erasure has several commands. The snapshot waits until there was none for this long.
+const ERASURE_ENDS_AFTER: Duration = Duration::from_secs(2);
+
 /// Ends when openraft stops.
 pub(crate) async fn keep_log_short(raft: Raft, machine: Machine, log: Log, tuning: Tuning) -> Option<()> {
     let (mut built, mut grown) = (machine.watch_snapshots(), log.watch_growth());
+    let mut erased = machine.erasures().watch();
     loop {
         let snapshot = machine.snapshot_index();
+        let by_erasure = Some(*erased.borrow_and_update()).filter(|index| *index <= snapshot);
         let by_bytes = log.sizes(|sizes| sizes.keeping(tuning.snapshot_bytes / 4, snapshot));
         let last = snapshot.saturating_sub(tuning.log_entries_kept).max(by_bytes);
+        let last = last.max(by_erasure.unwrap_or(0));
         purge(&raft, &log, snapshot, last).await?;
+        machine.erasures().note_purged(last);
         // A large ledger waits for more, so that its snapshots write less than its log.
         let due = tuning.snapshot_bytes.max(2 * machine.snapshot_bytes());
         while machine.snapshot_index() == snapshot {
-            if machine.applied() > snapshot && log.sizes(|sizes| sizes.after(snapshot)) >= due {
+            let has_erased = *erased.borrow_and_update() > snapshot;
+            while has_erased && timeout(ERASURE_ENDS_AFTER, erased.changed()).await.is_ok() {}
+            if has_erased || (machine.applied() > snapshot && log.sizes(|sizes| sizes.after(snapshot)) >= due) {
                 raft.trigger().snapshot().await.ok()?;
             }
             tokio::select! {
                 biased;
                 changed = built.changed() => changed.ok()?,
                 changed = grown.changed() => changed.ok()?,
+                changed = erased.changed() => {
+                    changed.ok()?;
+                    break;
+                }
             }
         }
     }

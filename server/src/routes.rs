@@ -104,6 +104,7 @@ impl<'a> Joined<'a> {
             .with(usher_notices::mail::api::routes(), |all| &all.api)
             .with(usher_notices::webhooks::api::routes(), |all| &all.api)
             .with(usher_reports::audit::routes(), |all| &all.api)
+            .with(usher_privacy::routes(), |all| &all.api)
             .with(usher_sites::api::routes(), |all| &all.reports)
             .with(cluster::routes(), |all| &all.api)
     }

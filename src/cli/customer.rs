@@ -4,11 +4,11 @@ use clap::{Args, Subcommand};
 use serde_json::json;
 use usher_api::folded;
 
-use super::Answered;
 use super::connection::Connection;
 use super::export::{self, Exportable};
 use super::output::{Cell, Output};
 use super::resource::{Kind, cell, clear, minute, set, text};
+use super::{Answered, personal_data};
 use crate::client::Call;
 
 /// Manage customers: the organisations and people that hold licenses
@@ -59,6 +59,27 @@ Example:
 Example:
   usher customer update EXAMPLE-1 --email it@example.com")]
     Update(Update),
+    /// Write everything that is stored about a customer and its people, as JSON
+    #[command(after_help = "\
+Example:
+  usher customer export EXAMPLE-1 > data.json")]
+    Export {
+        /// The customer's id or reference
+        customer: String,
+    },
+    /// Erase the names, addresses and host names of a customer and its people; licenses and amounts stay
+    #[command(after_help = "\
+Examples:
+  usher customer erase EXAMPLE-1
+  usher customer erase EXAMPLE-1 --yes")]
+    Erase {
+        /// The customer's id or reference
+        customer: String,
+
+        /// Erase the data; without this, the command only shows what it would erase
+        #[arg(long)]
+        yes: bool,
+    },
 }
 
 #[derive(Debug, Args)]
@@ -140,6 +161,10 @@ impl Noun {
                 return KIND.write(output, &found);
             }
             Verb::Show { customer } => KIND.get(&client, &customer).await?,
+            Verb::Export { customer } => return personal_data::export(&client, json!({"customer": customer})).await,
+            Verb::Erase { customer, yes } => {
+                return personal_data::erase(&client, output, &json!({"customer": customer}), yes).await;
+            }
             Verb::Create(create) => {
                 let mut body = json!({"name": create.name});
                 set(&mut body, "email", create.email);

@@ -51,6 +51,18 @@ The settings are saved even if the test fails.")]
     /// Show the SMTP server, and whether mail works
     #[command(after_help = "Example:\n  usher mail settings")]
     Settings,
+    /// Show or choose whether a mailed link opens the portal for customers that you made or imported
+    #[command(after_help = "\
+Example:
+  usher mail sign-in-links --all-customers true
+
+The reader of such a customer's address then becomes its admin, if it never had people.
+Buyers without an account can always ask for a link.")]
+    SignInLinks {
+        /// Whether these customers get links [default: false]
+        #[arg(long, value_name = "BOOL")]
+        all_customers: Option<bool>,
+    },
     /// Send a mail with example data, and wait for the result
     #[command(after_help = "Example:\n  usher mail test you@example.com --kind payment_failed")]
     Test {
@@ -273,6 +285,17 @@ const MAILS: Kind = Kind {
     ..SETTINGS
 };
 
+const LINKS: Kind = Kind {
+    path: "/sign-in/link",
+    columns: &[],
+    lines: &[
+        ("links are sent", |item| cell(item, "/by_mail")),
+        ("all customers", |item| cell(item, "/all_customers")),
+    ],
+    order: |_| String::new(),
+    none: "",
+};
+
 impl Noun {
     pub(super) async fn run(self, output: Output) -> Answered {
         let client = self.connection.client()?;
@@ -281,6 +304,14 @@ impl Noun {
             Verb::Disconnect => {
                 client.call(Call::delete(SETTINGS.path)).await?;
                 SETTINGS.show(output, &client.call(Call::get(SETTINGS.path)).await?)
+            }
+            Verb::SignInLinks { all_customers } => {
+                let body = json!({"all_customers": all_customers});
+                let call = match all_customers {
+                    Some(_) => Call::put(LINKS.path, &body),
+                    None => Call::get(LINKS.path),
+                };
+                LINKS.show(output, &client.call(call).await?)
             }
             Verb::Settings => SETTINGS.show(output, &client.call(Call::get(SETTINGS.path)).await?),
             Verb::Test { to, kind } => test(&client, output, &json!({"to": to, "kind": kind})).await,

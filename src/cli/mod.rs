@@ -39,6 +39,7 @@ pub(crate) mod output;
 mod own_node;
 mod parse;
 mod person;
+mod personal_data;
 mod plan;
 mod plan_flags;
 mod product;

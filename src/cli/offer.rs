@@ -14,6 +14,7 @@ use crate::client::{Call, Client};
 Examples:
   usher plan offer coditect:free --kind free
   usher plan offer coditect:pro --kind subscription --price price_1Monthly --price price_1Yearly
+  usher plan offer coditect:cluster --kind subscription --price price_1Cluster --whole-plan
   usher plan offer coditect:home --kind one-time --price price_1Once --updates-days 365 --renewal-price price_1Updates
   usher plan offer coditect:studio --upgrade-price coditect:home=price_1Upgrade
   usher plan offer coditect:pro")]
@@ -29,7 +30,11 @@ pub(super) struct Offer {
     #[arg(long = "price", value_name = "ID")]
     prices: Option<Vec<String>>,
 
-    /// The days of updates that a one-time purchase or a renewal buys; 0 for all updates [default: 0]
+    /// Whether each recurring price buys the whole plan, with its seats and units, instead of one seat [default: false]
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    whole_plan: Option<bool>,
+
+    /// The days of updates that a one-time purchase or a renewal buys, if the plan has none; 0 for all updates [default: 0]
     #[arg(long, value_name = "N")]
     updates_days: Option<u32>,
 
@@ -96,6 +101,7 @@ const KIND: Kind = Kind {
         ("trial days", |item| cell(item, "/trial_days")),
         ("days until due", |item| cell(item, "/days_until_due")),
         ("seats", |item| match item["kind"].as_str() {
+            _ if item["whole_plan"] == true => Cell::new("those of the plan"),
             Some("subscription" | "invoice") => Cell::new(format!("{} to {}", item["seats_min"], item["seats_max"])),
             Some("one_time") => Cell::new(format!("{} for each price", item["seats"])),
             _ => cell(item, "/seats"),
@@ -131,7 +137,10 @@ fn kept(offer: &Value, kind: &str) -> Value {
         prices.map(|price| price["id"].clone()).collect()
     };
     match (kind, offer["kind"] == "one_time") {
-        ("subscription" | "invoice", false) => body["prices"] = ids("prices"),
+        ("subscription" | "invoice", false) => {
+            body["prices"] = ids("prices");
+            set(&mut body, "whole_plan", (offer["whole_plan"] == true).then_some(true));
+        }
         ("one_time", true) => {
             body["prices"] = ids("prices");
             body["renewal_prices"] = ids("renewal_prices");
@@ -164,6 +173,7 @@ impl Offer {
         let present = text(&offer, "/kind");
         let mut body = kept(&offer, &self.kind.as_ref().unwrap_or(&present).replace('-', "_"));
         set(&mut body, "prices", self.prices);
+        set(&mut body, "whole_plan", self.whole_plan);
         if self.updates_days == Some(0) {
             (body["updates_days"], body["renewal_prices"]) = (Value::Null, json!([]));
         }

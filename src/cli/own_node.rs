@@ -15,13 +15,12 @@ use usher_node::tls::LOCAL_NAME;
 use usher_node::{private_files, vendor_root};
 use zeroize::Zeroizing;
 
-use super::init::{CA_FILE, write_ca_file};
+use super::init::CA_FILE;
 use super::node::Settings;
 use crate::client::Target;
 
-/// Writes the files that `usher init` would, and the admin token if the cluster accepts it and the node has no seal key.
+/// Writes the root file as `usher init` would, and the admin token if the cluster accepts it and the node has no seal key.
 pub(super) async fn write_files(data: &Path, keys: &Keys, cluster: &Cluster, keeper: &Keeper) -> Result<()> {
-    write_ca_file(data, &keys.identity)?;
     let root_file = data.join(vendor_root::PUBLIC);
     if cluster.is_forming() || !root_file.exists() {
         let written = std::fs::write(&root_file, keys.secrets.roots.to_json());

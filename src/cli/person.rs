@@ -3,10 +3,10 @@
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
 
-use super::Answered;
 use super::connection::Connection;
 use super::output::{Cell, Output, Style};
 use super::resource::{Kind, Paging, cell, minute, set, text};
+use super::{Answered, personal_data};
 use crate::client::Call;
 
 /// Manage the people who can sign in, and their roles
@@ -109,6 +109,24 @@ Example:
 Example:
   usher person remove ann@example.com")]
     Remove(Which),
+    /// Write everything that is stored about a person or an address, as JSON
+    #[command(after_help = "\
+Example:
+  usher person export ann@example.com > data.json")]
+    Export(Which),
+    /// Remove a person, and erase their name and addresses everywhere, also in the audit log
+    #[command(after_help = "\
+Examples:
+  usher person erase ann@example.com
+  usher person erase ann@example.com --yes")]
+    Erase {
+        #[command(flatten)]
+        which: Which,
+
+        /// Erase the data; without this, the command only shows what it would erase
+        #[arg(long)]
+        yes: bool,
+    },
 }
 
 #[derive(Debug, Args)]
@@ -240,6 +258,10 @@ impl Noun {
                 return KIND.list(&client, output, &paging, &filters).await;
             }
             Verb::Show(Which { person }) => return KIND.show(output, &KIND.get(&client, &person).await?),
+            Verb::Export(Which { person }) => return personal_data::export(&client, json!({"person": person})).await,
+            Verb::Erase { which, yes } => {
+                return personal_data::erase(&client, output, &json!({"person": which.person}), yes).await;
+            }
             Verb::Create(create) => {
                 let mut body = json!({"email": create.email, "name": create.name, "role": create.role.name()});
                 set(&mut body, "customer", create.customer);

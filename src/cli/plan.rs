@@ -222,6 +222,7 @@ const KIND: Kind = Kind {
         ("offline start", |item| {
             Cell::new(if item["offline_start"] == true { "allowed" } else { "" })
         }),
+        ("updates days", |item| cell(item, "/updates_days")),
         ("offline apps", |item| {
             let most = match item["ghosts_max"].as_u64() {
                 Some(most) => most.to_string(),

@@ -90,7 +90,14 @@ impl Vendor {
                 name: price.into(),
                 terms: TERMS,
             }));
-            prices.put(id_of(&[price]), None, &Mapping { plan: id });
+            prices.put(
+                id_of(&[price]),
+                None,
+                &Mapping {
+                    plan: id,
+                    whole_plan: false,
+                },
+            );
         }
         for command in commands {
             vendor.apply(command).unwrap();

@@ -357,6 +357,30 @@ async fn a_trial_is_each_machines_own_and_its_key_shows_nothing_of_others() {
 }
 
 #[tokio::test]
+async fn a_trial_loses_its_host_name_90_days_after_its_end() {
+    let (server, clock) = with_clock().await;
+    let sold = server.sell(json!({"trial_seconds": DAY})).await;
+    let bought = server.sell(json!({"seat": "activation"})).await;
+    let [ended, recent, paid] = [1, 2, 3].map(Machine::number);
+    ended.acquire(&server, &sold.key, &[]).await.expect(200);
+    paid.acquire(&server, &bought.key, &[]).await.expect(200);
+    leap(&server, &clock, Duration::from_secs(5 * DAY)).await;
+    recent.acquire(&server, &sold.key, &[]).await.expect(200);
+    for _ in 0..88 {
+        leap(&server, &clock, Duration::from_secs(DAY)).await;
+    }
+    for path in ["/activations", "/audit?limit=200"] {
+        let left = until("the erasure", async || {
+            Some(server.get(path).await.expect(200).to_string()).filter(|left| !left.contains("pc-1"))
+        })
+        .await;
+        assert!(left.contains("pc-2") && left.contains("pc-3"), "{left}");
+    }
+    let again = ended.acquire(&server, &sold.key, &[]).await;
+    again.problem(403, "LICENSE_EXPIRED");
+}
+
+#[tokio::test]
 async fn one_address_starts_a_limited_number_of_trials_and_those_keep_running() {
     let server = TestServer::start().await;
     let sold = server.sell(json!({"trial_seconds": DAY})).await;

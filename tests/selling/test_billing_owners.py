@@ -184,4 +184,5 @@ def test_a_refund_is_called_a_refund(
         license = bought["license_id"]
         [invoice] = shop.buyer.must("GET", f"/licenses/{license}/billing/invoices")["items"]
         assert invoice["returned"] == 4900
-        assert len(usher.must("GET", f"/audit?about={license}&command=refund_payment")["items"]) == 2
+        refunds = f"/audit?about={license}&command=refund_payment"
+        until(lambda: len(usher.must("GET", refunds)["items"]) == 2, "both refunds in the timeline")

@@ -33,7 +33,7 @@ def test_it_passes_and_removes_what_it_made(stripe: Stripe, self_test: SelfTest)
     assert done.returncode == 0, done.stdout
     steps = {step["step"]: step["checked"] for step in json.loads(done.stdout)["steps"]}
     checked = ["purchase by invoice", "renewal", "seat change", "failed payment", "refund", "cancellation"]
-    assert [name for name, count in steps.items() if count] == checked
+    assert [name for name, count in steps.items() if count] == [*checked, "one-time payment"]
     assert is_clean(stripe) and stripe.store.all("price")
 
 
@@ -44,7 +44,7 @@ def test_a_live_key_is_refused_before_any_call(stripe: Stripe, self_test: SelfTe
 
 def test_it_names_what_differs(stripe: Stripe, self_test: SelfTest, monkeypatch: pytest.MonkeyPatch) -> None:
     def cancel_after_a_refund(call: tuple[str, str, Json]) -> None:
-        if call[1] == "/v1/refunds" and "amount" not in call[2]:
+        if call[1] == "/v1/refunds" and "amount" not in call[2] and not stripe.store.all("checkout.session"):
             stripe.store.all("subscription")[0]["status"] = "unpaid"
 
     monkeypatch.setattr(invoices, "HOUR", 1)

@@ -41,6 +41,13 @@ class Vendor:
         self.pro = self.offer("pro", kind="subscription", prices=[self.monthly, self.yearly])
         self._numbers = itertools.count()
 
+    @classmethod
+    def live(cls, usher: Usher, stripe: Stripe, relay: Relay, **settings: Any) -> "Vendor":
+        """One who takes real payments and sends mail, so that buyers need no account."""
+        stripe.go_live()
+        usher.must("PUT", "/mail/settings", relay.settings())
+        return cls(usher, stripe, **settings)
+
     def offer(self, plan: str, **offer: object) -> str:
         return str(self.usher.must("PUT", f"/plans/coditect:{plan}/offer", offer)["plan_id"])
 

@@ -151,7 +151,7 @@ fn owner<T>(files: &BTreeMap<Name, T>, passed_on: &BTreeMap<Name, Name>, item: &
 }
 
 /// The crates of the server by layer, the lowest first. A crate may depend only on lower layers.
-const SERVER_LAYERS: [&[&str]; 7] = [
+const SERVER_LAYERS: [&[&str]; 8] = [
     &["node", "analytics"],
     &["api"],
     &["licenses"],
@@ -159,6 +159,7 @@ const SERVER_LAYERS: [&[&str]; 7] = [
     &["reports"],
     &["people", "sites"],
     &["billing", "seats"],
+    &["privacy"],
 ];
 
 /// A crate of the server is split before it has this many lines.

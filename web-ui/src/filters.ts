@@ -35,6 +35,8 @@ export interface BuyChoice {
   seats?: number;
   interval?: string;
   currency?: string;
+  /** A discount code. */
+  code?: string;
   /** The license whose key is kept. */
   license?: string;
 }
@@ -44,6 +46,8 @@ export interface Bought {
   session?: string;
   license?: string;
   mailed?: true;
+  /** The purchase has no account. */
+  guest?: true;
 }
 
 export interface UsageFilters {

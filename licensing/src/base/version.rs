@@ -120,6 +120,10 @@ features! {
     V4 TrialConversions "licenses": "converted trials without an account are counted";
     V4 SortedCursors "licenses": "a cursor of another order is refused";
     V4 LaterPurchases "selling and notices": "paid upgrades; seats and updates for imported licenses and for plans that are not for sale; renewals by what was bought";
+    V4 Guests "selling and notices": "buying without an account, and mailed links for customers without people";
+    V4 WholePlans "selling and notices": "recurring prices for a whole plan";
+    V4 UpdatePeriods "licenses": "a plan's days of updates";
+    V4 Erasure "history": "erasing personal data, and the host names of ended trials";
     V4 PaymentNotices "selling and notices": "the mail for a refund, and the webhooks for payments";
     V4 AssignmentNotices "selling and notices": "the mail and the webhooks for assigned seats";
     V4 EndsInSteps "limits": "`license end-sessions`; thousands of sessions end in steps, and a job takes its turn without a look at the whole queue";

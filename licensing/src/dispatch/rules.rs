@@ -146,6 +146,7 @@ impl Ledger {
             Command::KeepTicket { ticket } => self.keep_ticket(*ticket),
             Command::LeaveQueue { ticket } => Ok(self.leave_queue(actor, *ticket)),
             Command::EndSessions { license } => self.end_sessions(actor, *license),
+            Command::Erase(erase) => self.erase(erase),
             Command::RestartTurns => Ok(self.restart_turns()),
             Command::SetProvider(set) => self.set_provider(set),
             Command::EndLoan { session, written_off } => self.end_loan(actor, *session, written_off.as_ref()),

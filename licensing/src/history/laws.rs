@@ -109,7 +109,8 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
             | Command::EndLoan { .. }
             | Command::EndActivation(_)
             | Command::LeaveQueue { .. }
-            | Command::RestartTurns,
+            | Command::RestartTurns
+            | Command::Erase(_),
             _,
         ) => 0,
         _ => 1,

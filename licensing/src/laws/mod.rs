@@ -18,6 +18,7 @@ use crate::activation::laws::{
 use crate::catalogue::laws::dates::{signed_within_terms, term_starts_once};
 use crate::catalogue::laws::temporary::{ends_on_its_date, leak_is_closed, replaced_key_gets_nothing};
 use crate::cluster::laws::clock_monotone;
+use crate::erasure::laws::erases_only_names;
 use crate::history::laws::{kept_as_said, usage_shows_held_seats};
 use crate::laws::broken::{Verdict, require};
 use crate::laws::denial::honest_denial;
@@ -69,6 +70,7 @@ pub fn check_step(step: Step<'_>) -> Verdict {
     token_ends_first(step)?;
     an_owner_stays(step)?;
     kept_as_said(step)?;
+    erases_only_names(step)?;
     ends_on_its_date(step)?;
     leak_is_closed(step)?;
     replaced_key_gets_nothing(step)?;

@@ -24,6 +24,7 @@ use crate::command::{Entry, Proposal};
 use crate::digest::{Digest, Sum};
 use crate::document::Document;
 use crate::encoding::encode;
+use crate::erasure::Erasure;
 use crate::history::state::Hours;
 use crate::history::{KeptFrom, Retention, UsageHour};
 use crate::ledger::answers::Answers;
@@ -61,6 +62,7 @@ pub struct Ledger {
     pub(crate) identities: Identities,
     pub(crate) assignments: Assignments,
     pub(crate) retention: Rows<Retention>,
+    pub(crate) erasures: Rows<Erasure>,
     pub(crate) epochs: Rows<Epoch>,
     pub(crate) documents: Rows<Document>,
     pub(crate) site: Rows<Site>,

@@ -7,7 +7,8 @@ use licensing::catalogue::{
     UpdatePlan,
 };
 use licensing::command::Command;
-use licensing::id::{HolderKey, Seq};
+use licensing::erasure::{Erase, Erasure, Personal, TextHash};
+use licensing::id::{ActivationNo, ApiTokenId, HolderKey, Seq, SessionNo};
 use licensing::loan::PutLoan;
 use licensing::row::Row;
 use licensing::seat::{Closing, Detail, EndCause};
@@ -24,6 +25,7 @@ pub(crate) fn plan_settings() -> Vec<PlanSetting> {
         PlanSetting::UpdatesUntil(Some(LATER)),
         PlanSetting::OfflineStart(true),
         PlanSetting::RefusesChosenFingerprints(true),
+        PlanSetting::UpdatesDays(Some(365)),
     ]
 }
 
@@ -60,10 +62,21 @@ pub(super) fn commands() -> Vec<Command> {
             details: vec![Detail::Released(LATER)],
         })),
         Command::EndSessions { license: LICENSE },
+        Command::Erase(Box::new(Erase {
+            rows: vec![
+                Personal::Reason(LICENSE),
+                Personal::UnusedRules(LICENSE),
+                Personal::Session(SessionNo::new(3)),
+                Personal::Activation(LICENSE, ActivationNo::new(4)),
+                Personal::ApiToken(ApiTokenId::from_bytes([5; 10])),
+                Personal::Answers(TextHash::of("ann@example.com")),
+            ],
+            records: [1, 300].into(),
+        })),
     ]
 }
 
-pub(crate) fn rows() -> [Row; 4] {
+pub(crate) fn rows() -> [Row; 5] {
     [
         Row::SettingsOfPlan(SettingsOfPlan {
             plan: PLAN,
@@ -83,6 +96,11 @@ pub(crate) fn rows() -> [Row; 4] {
         Row::ReturnedPermits(ReturnedPermits {
             license: LICENSE,
             ends: vec![LATER],
+        }),
+        Row::Erasure(Erasure {
+            no: Seq::new(3),
+            at: LATER,
+            records: [1, 300].into(),
         }),
     ]
 }

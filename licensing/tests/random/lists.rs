@@ -3,6 +3,7 @@
 use licensing::catalogue::{PlanSetting, PutLicense, PutPlan, UpdatePlan};
 use licensing::command::Command;
 use licensing::document::LicenseChange;
+use licensing::erasure::{Erase, Personal};
 use licensing::id::SecretHash;
 use licensing::ledger::Ledger;
 use licensing::loan::PutLoan;
@@ -59,6 +60,21 @@ const END_SESSIONS: Maker = Maker(1, |dice| Command::EndSessions {
     license: dice.license(),
 });
 
+/// Erases what one license has, and some records. A few of those do not exist, or are out of order.
+const ERASE: Maker = Maker(1, |dice| {
+    let (license, ledger) = (dice.license(), dice.ledger);
+    let sessions = ledger.sessions_of(license, None).map(|row| Personal::Session(row.no));
+    let activations = ledger
+        .activations_of(license, None)
+        .map(|row| Personal::Activation(license, row.no));
+    let texts = [Personal::Reason(license), Personal::UnusedRules(license)];
+    let first = u64::from(dice.below(60));
+    Command::Erase(Box::new(Erase {
+        rows: sessions.chain(activations).chain(texts).collect(),
+        records: [first, first + u64::from(dice.below(9))].into(),
+    }))
+});
+
 /// Upgrades some runs to version 4 during their first half. Most later commands then have the newest shape.
 pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value = Run> {
     let choices = prop::collection::vec((0_u8..40, any::<Rolls>()), 23);
@@ -67,7 +83,7 @@ pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value 
         let later = run.events.split_off(run.events.len() * percent / 100);
         run.events.push(Event::Other(UPGRADE, Rolls::default()));
         for (event, (choice, rolls)) in later.into_iter().zip(choices.into_iter().cycle()) {
-            let maker = [BOTH_SETTINGS, OFFLINE_START, END_SESSIONS]
+            let maker = [BOTH_SETTINGS, OFFLINE_START, END_SESSIONS, ERASE]
                 .into_iter()
                 .nth(choice.into());
             run.events.extend(maker.map(|maker| Event::Other(maker, rolls)));

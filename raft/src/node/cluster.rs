@@ -260,8 +260,8 @@ impl Cluster {
         }
     }
 
-    /// Sets the source of the server's part of this node's facts.
-    pub fn tell_about(&self, about: impl Fn() -> Vec<u8> + Send + Sync + 'static) {
+    /// Sets the source of the server's part of this node's facts. Its argument says whether the node is still erasing.
+    pub fn tell_about(&self, about: impl Fn(bool) -> Vec<u8> + Send + Sync + 'static) {
         drop(self.facts.about.send_replace(Box::new(about)));
     }
 

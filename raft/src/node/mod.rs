@@ -147,7 +147,7 @@ impl Node {
             log: log.clone(),
             machine: machine.clone(),
             disk: Arc::clone(&seams.disk),
-            about: tokio::sync::watch::Sender::new(Box::new(Vec::new)),
+            about: tokio::sync::watch::Sender::new(Box::new(|_| Vec::new())),
         };
         let member = Arc::new(Member {
             seams: seams.clone(),

@@ -60,7 +60,6 @@ pub use http::code::Code;
 pub use http::problem::{FieldError, PROBLEM_JSON, Problem};
 pub use http::sort_key::folded;
 pub use http::time::Timestamp;
-pub use http::trace::refused_command;
 
 /// The base path of the API.
 pub const BASE: &str = "/api/v1";

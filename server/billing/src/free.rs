@@ -1,10 +1,11 @@
 //! Free and trial licenses, which need no Stripe. A customer gets one per product, and so does a confirmed address.
 
 use licensing::catalogue::{CreateLicense, Plan};
-use licensing::document::{Collection, LicenseChange};
+use licensing::document::Collection;
 use licensing::id::{CustomerId, DocumentId, LicenseId};
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
+use usher_licenses::licenses::dates::updates_of_plan;
 use usher_node::documents::{self, Document, Transaction};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail;
@@ -13,7 +14,7 @@ use usher_people::sign_up;
 use crate::history::Fact;
 use crate::offer::Offer;
 use crate::record::{LicenseSource, Sale};
-use crate::{days, key, notices};
+use crate::{days, key, notices, terms};
 
 /// An address has had its license for a product. It is stored under a keyed hash of both.
 #[derive(Debug, Serialize, Deserialize)]
@@ -58,12 +59,16 @@ pub(crate) fn grant(
     let buyer = (customer, *product);
     let fact = expires_at.map_or(Fact::Free(license), |end| Fact::Trial { license, buyer, end });
     fact.append(ledger, &mut transaction);
+    let new = CreateLicense {
+        expires_at,
+        ..key::new_license(lookup, ledger, license, offer.plan, customer)
+    };
+    let updates_until = updates_of_plan(ledger, offer.plan, ledger.at());
+    // A purchase that continues the license replaces this date.
+    let sale = Sale { updates_until, ..sale };
     transaction
         .put(Sale::id(license), None, &sale)
-        .license(LicenseChange::Create(CreateLicense {
-            expires_at,
-            ..key::new_license(lookup, ledger, license, offer.plan, customer)
-        }));
+        .license(terms::create(new, updates_until));
     mail::queue(
         ledger,
         &mut transaction,

@@ -56,10 +56,15 @@ pub(crate) fn of_change(ledger: &Ledger, transaction: &mut Transaction, before: 
         || before.license.is_some() && Sale::of(ledger, license).is_some_and(|sale| sale.value.name() != now.id);
     // The record's revision guards against repeats. This only keeps two changes of one kind apart.
     let attempt = ledger.seq().get();
-    for notice in notices(before, now, ledger.at())
-        .into_iter()
-        .filter(|_| !has_successor())
-    {
+    let mut notices = notices(before, now, ledger.at());
+    if is_refunded(ledger, now) {
+        notices.retain(|notice| *notice != Notice::Ended);
+        if before.standing.state != State::Refunded {
+            notices.insert(0, Notice::Refunded);
+            transaction.audit("refund_payment", Some(&license.to_string()));
+        }
+    }
+    for notice in notices.into_iter().filter(|_| !has_successor()) {
         let mail = Mail {
             customer,
             license,
@@ -86,6 +91,11 @@ pub(crate) fn of_change(ledger: &Ledger, transaction: &mut Transaction, before: 
         };
         webhooks::queue(ledger, transaction, event);
     }
+}
+
+/// Whether the mail for a refund takes the place of that for the end of the license.
+fn is_refunded(ledger: &Ledger, record: &Record) -> bool {
+    record.standing.state == State::Refunded && record.lost.is_none() && ledger.supports(Feature::PaymentNotices)
 }
 
 /// Reports that a one-time payment has arrived, or that money went back.
@@ -207,7 +217,8 @@ fn due_reminder(ledger: &Ledger, id: LicenseId) -> Option<Mail> {
     let (attempt, notice) = match sale.source() {
         LicenseSource::Trial => trial_reminder(license.expires_at?, now)?,
         LicenseSource::Subscription => {
-            subscription_reminder(&Record::of_license(ledger, id)?, license.expires_at, now)?
+            let record = Record::of_license(ledger, id).filter(|record| !is_refunded(ledger, record))?;
+            subscription_reminder(&record, license.expires_at, now)?
         }
         LicenseSource::OneTime => updates_reminder(ledger, license)?,
         LicenseSource::Manual if sale.is_owned() => updates_reminder(ledger, license)?,

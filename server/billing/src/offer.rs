@@ -1,5 +1,7 @@
 //! What is for sale.
 
+use std::ops::Not;
+
 use licensing::document::Collection;
 use licensing::id::{DocumentId, PlanId};
 use licensing::ledger::Ledger;
@@ -106,7 +108,15 @@ impl Offer {
             renewal_prices: Vec::new(),
             upgrades: Vec::new(),
         };
-        documents::get(ledger, Self::id(plan)).map_or(none, |stored| stored.value)
+        documents::get::<Self>(ledger, Self::id(plan)).map_or(none, |stored| stored.value.with_plan(ledger))
+    }
+
+    /// A plan's own period of updates comes before that of its offer.
+    pub(crate) fn with_plan(mut self, ledger: &Ledger) -> Self {
+        if self.kind == OfferKind::OneTime {
+            self.updates_days = ledger.plan_settings(self.plan).updates_days.or(self.updates_days);
+        }
+        self
     }
 
     /// The offer from which a plan's licenses get more seats and updates, also after its sale has ended.
@@ -115,7 +125,7 @@ impl Offer {
             || Self::of(ledger, plan),
             |Stored {
                  value: Retired(offer), ..
-             }| offer,
+             }| offer.with_plan(ledger),
         )
     }
 
@@ -172,9 +182,12 @@ impl Offer {
 }
 
 /// The plan that a price buys, stored under the price's id. It outlives the offer, because subscriptions keep their price.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mapping {
     pub plan: PlanId,
+    /// Whether a recurring price buys the whole plan. It exists since cluster version 4.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub whole_plan: bool,
 }
 
 impl Document for Mapping {
@@ -184,4 +197,9 @@ impl Document for Mapping {
 /// The plan that a price buys.
 pub(crate) fn plan_of(ledger: &Ledger, price: &str) -> Option<PlanId> {
     documents::get::<Mapping>(ledger, id_of(&[price])).map(|stored| stored.value.plan)
+}
+
+/// Whether a recurring price buys its whole plan, and not one seat.
+pub(crate) fn is_whole_plan(ledger: &Ledger, price: &str) -> bool {
+    documents::get::<Mapping>(ledger, id_of(&[price])).is_some_and(|stored| stored.value.whole_plan)
 }

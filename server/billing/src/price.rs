@@ -1,5 +1,7 @@
 //! What seats cost.
 
+use std::ops::Not;
+
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -25,6 +27,9 @@ pub struct Price {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub tiers: Option<Tiers>,
+    /// `true` if this recurring price is for the whole plan, with its seats and units. Otherwise it is missing.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub whole_plan: bool,
 }
 
 /// The amounts of a price that depends on the number of seats. They are stored since cluster version 3.
@@ -108,6 +113,7 @@ impl Price {
             interval: interval.to_owned(),
             interval_count,
             tiers,
+            whole_plan: false,
         })
     }
 

@@ -9,22 +9,25 @@ use licensing::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail;
+use usher_people::sign_up::unopened::present_customer;
 
 use crate::bill::{Bill, Payment};
 use crate::history::Fact;
-use crate::offer::plan_of;
+use crate::offer::{is_whole_plan, plan_of};
 use crate::one_time;
 use crate::price::Price;
 use crate::record::{LicenseSource, Record, Sale, Standing};
 use crate::settings::Policy;
 use crate::statement::Statement;
 use crate::stripe::objects::{CLUSTER, CUSTOMER, LICENSE, REPLACES, Subscription, Time, is_final};
-use crate::terms::{Terms, can_continue, can_move, is_sellable, next_change, same_product};
+use crate::terms::{PLAN_SEATS, Terms, can_continue, can_move, is_sellable, next_change, same_product};
 use crate::wanted::{Arrears, State, wanted};
 use crate::{key, notices};
 
 const OTHER_KIND_OF_SEAT: &str = "Its plan has another kind of seat than its license, so the license keeps its plan. \
                                   Move the license to the new plan, or change the subscription back.";
+
+const SEVERAL_PLANS: &str = "Its price buys the whole plan, so a quantity above 1 adds nothing. Set it to 1 at Stripe.";
 
 /// One reconciliation of a subscription.
 #[derive(Debug)]
@@ -144,6 +147,11 @@ impl Run {
             .find(|item| plan_of(ledger, &item.price.id).is_some())
             .or(items.first());
         let named = subscription.named(CUSTOMER).filter(|id| ledger.customer(*id).is_some());
+        let customer = if before.license.is_some() {
+            before.customer
+        } else {
+            named
+        };
         let is_late = matches!(&*subscription.status, "past_due" | "unpaid");
         let mut bills = self.statement.iter().flat_map(|statement| &statement.bills);
         let failed = bills.rfind(|bill| is_late && bill.payment == Payment::Open);
@@ -154,14 +162,13 @@ impl Run {
             created: subscription.created.at(),
             live: subscription.livemode,
             payer: subscription.customer.clone(),
-            customer: if before.license.is_some() {
-                before.customer
-            } else {
-                named
-            },
+            customer: customer.map(|id| present_customer(ledger, id)),
             item: item.map(|item| item.id.clone()).unwrap_or_default(),
             plan: item.and_then(|item| plan_of(ledger, &item.price.id)),
-            price: self.price.clone().or_else(|| Price::of(&item?.price)),
+            price: (self.price.clone().or_else(|| Price::of(&item?.price))).map(|price| Price {
+                whole_plan: is_whole_plan(ledger, &price.id),
+                ..price
+            }),
             ended_at: subscription.ended_at.map(Time::at),
             by_invoice: subscription.is_by_invoice(),
             period_end: item.map(|item| item.current_period_end.at()),
@@ -213,7 +220,7 @@ impl Run {
         let wanted = wanted(&self.subscription, item, statement, record.waived_until, policy);
         let wanted = wanted.ok_or(State::Unsupported)?;
         let arrears = Arrears::of(&self.subscription, bills, policy, ledger.at());
-        let (plan, seats) = paid_for(ledger, &arrears, plan, bought);
+        let (plan, seats) = paid_for(ledger, &arrears, &item.price.id, plan, bought);
         record.paid_until = wanted.paid_until;
         record.has_paid = wanted.paid_until.is_some() && bills.iter().any(Bill::is_revenue);
         let lost = bills.iter().filter(|bill| bill.has_lost_dispute).count();
@@ -229,7 +236,8 @@ impl Run {
         let stuck = statement.finalization_error.as_ref().filter(|_| !record.is_final());
         record.concern = stuck
             .map(|reason| format!("Stripe cannot finalize an invoice, so it is not collected: {reason}"))
-            .or(wanted.doubt.map(str::to_owned));
+            .or(wanted.doubt.map(str::to_owned))
+            .or((bought > 1 && seats == PLAN_SEATS).then(|| SEVERAL_PLANS.to_owned()));
         record.standing.state = wanted.state;
         record.standing.usable_until = wanted.usable_until;
         Ok(Terms {
@@ -292,13 +300,19 @@ impl Run {
 }
 
 /// The ordered plan and seats, without the changes that were not paid for.
-fn paid_for(ledger: &Ledger, arrears: &Arrears<'_>, plan: PlanId, seats: u32) -> (PlanId, u32) {
+fn paid_for(ledger: &Ledger, arrears: &Arrears<'_>, price: &str, plan: PlanId, seats: u32) -> (PlanId, u32) {
     let seats_paid = arrears.before_change.and_then(|bill| bill.seats).unwrap_or(seats);
-    match arrears
-        .before_new_price
-        .and_then(|bill| plan_of(ledger, bill.price.as_ref()?))
-    {
-        Some(paid) if same_product(ledger, paid, plan) => (paid, seats_paid),
-        _ => (plan, seats_paid.min(seats)),
-    }
+    let earlier = arrears.before_new_price.and_then(|bill| bill.price.as_deref());
+    let (price, plan, seats) = match earlier.and_then(|price| Some((price, plan_of(ledger, price)?))) {
+        Some((price, paid)) if same_product(ledger, paid, plan) => (price, paid, seats_paid),
+        _ => (price, plan, seats_paid.min(seats)),
+    };
+    (
+        plan,
+        if is_whole_plan(ledger, price) {
+            PLAN_SEATS
+        } else {
+            seats
+        },
+    )
 }

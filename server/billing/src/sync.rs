@@ -7,6 +7,7 @@ use licensing::command::{Command, Proposal};
 use licensing::id::{CustomerId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
+use licensing::version::Feature;
 use raft::Cluster;
 use raft::seams::Entropy;
 use serde::de::Error;
@@ -14,6 +15,7 @@ use usher_api::counting::LicenseKind;
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::http_client::Outgoing;
 use usher_node::keyed_hash::LookupKey;
+use usher_people::sign_up::registered;
 
 use crate::offer::plan_of;
 use crate::one_time;
@@ -24,7 +26,7 @@ use crate::reconcile::{Run, Step};
 use crate::record::Record;
 use crate::settings::Settings;
 use crate::stripe::client::{Stripe, StripeError};
-use crate::stripe::objects::{CLUSTER, CUSTOMER, Customer};
+use crate::stripe::objects::{CLUSTER, CUSTOMER, Customer, GUEST, Metadata};
 
 /// How often a reconciliation begins when others overtake it.
 const RUNS_MAX: usize = 8;
@@ -100,7 +102,8 @@ impl Billing {
         let fetched = Payment::fetched(&page, &money, self.cluster.ledger(Ledger::at));
         let fetched = fetched.ok_or_else(|| StripeError::from(edited()))?;
         if let Some(payer) = &fetched.payer {
-            self.restore_customer(stripe, fetched.order.customer, payer).await?;
+            self.create_buyer(stripe, fetched.order.customer, payer, &page.metadata)
+                .await?;
         }
         Ok(one_time::reconcile::Run {
             id: self.entropy.next_u64(),
@@ -130,7 +133,8 @@ impl Billing {
             }
             let was_sold_here = subscription.named(CLUSTER) == self.cluster.ledger(Ledger::cluster_id);
             if let Some(customer) = subscription.named(CUSTOMER).filter(|_| was_sold_here) {
-                self.restore_customer(stripe, customer, &subscription.customer).await?;
+                self.create_buyer(stripe, customer, &subscription.customer, &subscription.metadata)
+                    .await?;
             }
         }
         Ok(Run {
@@ -172,8 +176,14 @@ impl Billing {
             let mut people = ledger
                 .people_of(row.customer)
                 .filter(|person| person.disabled_at.is_none());
-            let only = people.next().filter(|_| people.next().is_none())?;
-            (LicenseKind::of_seats(ledger, row.plan) == LicenseKind::Named).then(|| Arc::clone(&only.email))
+            let email = match (people.next(), people.next()) {
+                (Some(only), None) => &only.email,
+                (None, _) if registered::is_guest(ledger, row.customer) => {
+                    ledger.customer(row.customer)?.email.as_ref()?
+                }
+                _ => return None,
+            };
+            (LicenseKind::of_seats(ledger, row.plan) == LicenseKind::Named).then(|| Arc::clone(email))
         };
         if let Some(email) = self.cluster.ledger(buyer) {
             let holder = self.lookup.address_holder(license, &email);
@@ -184,29 +194,51 @@ impl Billing {
         }
     }
 
-    /// Creates a buyer again who signed up after the backup from which this cluster was restored.
-    async fn restore_customer(&self, stripe: &Stripe, id: CustomerId, payer: &str) -> Result<(), BillingError> {
-        let is_lost = |ledger: &Ledger| ledger.epoch().is_some() && ledger.customer(id).is_none();
-        if !self.cluster.ledger(is_lost) {
+    /// Creates the customer of a guest, or one who signed up after the backup from which this cluster was restored.
+    async fn create_buyer(
+        &self,
+        stripe: &Stripe,
+        id: CustomerId,
+        payer: &str,
+        metadata: &Metadata,
+    ) -> Result<(), BillingError> {
+        let is_guest = metadata.contains_key(GUEST);
+        let exists = || self.cluster.ledger(|ledger| ledger.customer(id).is_some());
+        let is_due = |ledger: &Ledger| {
+            if is_guest {
+                ledger.supports(Feature::Guests)
+            } else {
+                ledger.epoch().is_some()
+            }
+        };
+        if exists() || !self.cluster.ledger(is_due) {
             return Ok(());
         }
         let payer: Customer = stripe.get("customers", payer).await?;
+        if is_guest {
+            // The webhook and the buyer's browser can be here together.
+            match self
+                .commit(self.cluster.ledger(|ledger| registered::mark_guest(ledger, id)))
+                .await
+            {
+                Err(CommitError::Rejected(Rejection::DocumentChanged)) => {}
+                other => other?,
+            }
+        }
         let command = Command::CreateCustomer(CreateCustomer {
             id,
-            name: payer.name.unwrap_or(payer.id).into(),
-            email: payer.email.map(Into::into),
+            name: payer.display_name().into(),
+            email: payer.valid_email().map(Into::into),
             reference: None,
         });
-        let applied = self
-            .cluster
-            .propose(Proposal::by_system(command))
-            .await
-            .map_err(CommitError::from)?;
-        if let Outcome::Rejected(why) = applied.outcome {
-            return Err(CommitError::from(why).into());
-        }
-        tracing::warn!(customer = %id, "restored a customer from Stripe; invite its members again");
+        let applied = self.cluster.propose(Proposal::by_system(command)).await;
+        let outcome = applied.map_err(CommitError::from)?.outcome;
         self.cluster.barrier().await.map_err(CommitError::from)?;
+        match outcome {
+            Outcome::Rejected(why) if !exists() => return Err(CommitError::from(why).into()),
+            _ if is_guest => {}
+            _ => tracing::warn!(customer = %id, "restored a customer from Stripe; invite its members again"),
+        }
         Ok(())
     }
 }

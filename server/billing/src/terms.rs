@@ -18,6 +18,13 @@ pub(crate) const ENDLESS: At = At::MAX;
 /// The most seats that the ledger accepts.
 pub(crate) const LICENSE_SEATS_MAX: u32 = 10_000_000;
 
+/// In place of a number: the license has the seats of its plan.
+pub(crate) const PLAN_SEATS: u32 = u32::MAX;
+
+fn own_seats(seats: u32) -> Option<u32> {
+    (seats != PLAN_SEATS).then_some(seats)
+}
+
 /// The license that is paid for.
 #[derive(Clone, Copy)]
 pub(crate) struct Terms {
@@ -90,7 +97,7 @@ pub(crate) fn next_change(ledger: &Ledger, lookup: &LookupKey, sale: &mut Sale, 
         id: license.id,
         if_version: Some(license.version),
         plan,
-        seats: seats.map(Some),
+        seats: seats.map(own_seats),
         entitlements: None,
         key: None,
     };
@@ -113,12 +120,17 @@ pub(crate) fn next_change(ledger: &Ledger, lookup: &LookupKey, sale: &mut Sale, 
 
 fn creation(ledger: &Ledger, lookup: &LookupKey, id: LicenseId, terms: Terms) -> LicenseChange {
     let license = CreateLicense {
-        seats: Some(terms.seats),
+        seats: own_seats(terms.seats),
         starts_at: Some(ledger.at()),
         expires_at: Some(terms.end).filter(|end| *end != ENDLESS),
         ..key::new_license(lookup, ledger, id, terms.plan, terms.customer)
     };
-    match terms.updates_until {
+    create(license, terms.updates_until)
+}
+
+/// The change that creates a license with an end of updates.
+pub(crate) fn create(license: CreateLicense, updates_until: Option<At>) -> LicenseChange {
+    match updates_until {
         updates_until @ Some(_) => with_dates(
             Write::Create(license),
             Dates {

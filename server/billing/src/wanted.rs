@@ -80,7 +80,7 @@ impl State {
 /// Why billing blocks a license before its end.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Block {
+pub enum Block {
     Paused,
     Disputed,
     /// The only permanent one.
@@ -89,7 +89,7 @@ pub(crate) enum Block {
 
 impl Block {
     /// The reason in the license's status. Billing recognises its own suspensions by it, so it must never change.
-    pub(crate) const fn reason(self) -> &'static str {
+    pub const fn reason(self) -> &'static str {
         match self {
             Self::Paused => "billing: the subscription is paused",
             Self::Disputed => "billing: a payment is disputed",

@@ -167,7 +167,11 @@ impl Transaction {
     }
 
     pub fn delete<T: Document>(&mut self, read: &Stored<T>) -> &mut Self {
-        self.write::<T>(read.id, Some(read.revision), None)
+        self.delete_at::<T>(read.id, read.revision)
+    }
+
+    pub(crate) fn delete_at<T: Document>(&mut self, id: DocumentId, revision: Seq) -> &mut Self {
+        self.write::<T>(id, Some(revision), None)
     }
 
     /// Deletes a list of a [journal](Document::JOURNAL).

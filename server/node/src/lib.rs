@@ -26,6 +26,7 @@ pub mod metrics;
 pub mod networks;
 pub mod outbox;
 pub mod pem;
+pub mod personal;
 pub mod private_files;
 pub mod sealing;
 pub mod signer;

@@ -4,4 +4,5 @@
 
 pub mod branding;
 pub mod mail;
+pub mod personal;
 pub mod webhooks;

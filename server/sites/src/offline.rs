@@ -82,6 +82,10 @@ impl Line {
         let settings = self.fields().settings(&self.units(), &before);
         let settings = settings
             .map_err(|error| anyhow::anyhow!("{product}:{plan}: {}", ApiError::from(error).problem("").detail))?;
+        anyhow::ensure!(
+            settings.updates_days.is_none(),
+            "{product}:{plan}: updates_days: a grant has a date; give updates_until instead"
+        );
         let terms = self.fields().new_terms(&settings);
         let granted = GrantedTerms {
             id,

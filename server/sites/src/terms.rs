@@ -24,6 +24,7 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedLi
     let settings = PlanSettings {
         units: units::of_license(ledger, license),
         updates_until: ledger.dates(license.id).updates_until,
+        updates_days: None,
         ..ledger.plan_settings(plan.id).clone()
     };
     let granted = GrantedTerms {
@@ -131,6 +132,7 @@ pub(crate) fn settings(license: &Claims) -> PlanSettings {
         }),
         units: license.units.as_ref().map(units::from_claims),
         updates_until: license.updates_until.map(point),
+        updates_days: None,
         offline_start: license.offline_start,
         refuses_chosen_fingerprints: license.refuses_chosen_fingerprints,
     }

@@ -43,6 +43,9 @@ pub(crate) struct About {
     pub(super) failing_workers: Option<Vec<WorkerReport>>,
     #[serde(deserialize_with = "if_sent")]
     pub(crate) memory: Option<MemoryUse>,
+    /// Whether its files may still have erased data.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) is_erasing: Option<bool>,
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "serde calls it")]
@@ -70,7 +73,7 @@ pub(crate) fn publish(config: &ApiConfig) {
     );
     let (metrics, seal_problem) = (config.metrics.clone(), config.seal_problem.clone());
     let finishes_at = config.finish_upgrade_after.map(|wait| clock.boot_ms() + wait.ms());
-    config.cluster.tell_about(move || {
+    config.cluster.tell_about(move |is_erasing| {
         let mut workers = metrics.workers().reports();
         workers.retain(|worker| worker.failure.is_some());
         let about = About {
@@ -85,6 +88,7 @@ pub(crate) fn publish(config: &ApiConfig) {
             seal_problem: seal_problem.current(),
             failing_workers: Some(workers),
             memory: metrics.memory().latest(),
+            is_erasing: Some(is_erasing),
         };
         about.to_bytes()
     });
@@ -92,7 +96,7 @@ pub(crate) fn publish(config: &ApiConfig) {
 
 /// The same for a sealed node. `why` returns the current reason.
 pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl Fn() -> String + Send + Sync + 'static) {
-    cluster.tell_about(move || {
+    cluster.tell_about(move |is_erasing| {
         let about = About {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             certified_until_ms: certified_until.ms(),
@@ -105,6 +109,7 @@ pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl F
             seal_problem: None,
             failing_workers: None,
             memory: None,
+            is_erasing: Some(is_erasing),
         };
         about.to_bytes()
     });

@@ -1,4 +1,4 @@
-//! Notices about the memory, the disk and the failing workers of all nodes.
+//! Notices about the memory, the disk, the erasures and the failing workers of all nodes.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use super::about::About;
 /// The status of the cluster is needed most when nodes are down, so it hardly waits for them.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
 
-/// One notice for each node with little memory or disk space, and for each worker that has panicked recently.
+/// One notice for each node with little memory or disk space or an unfinished erasure, and for each worker that has panicked recently.
 pub(super) async fn of_nodes(cluster: &Cluster, status: &ClusterStatus) -> Vec<String> {
     let is_up = |member: &&Member| {
         let is_heard = member
@@ -46,6 +46,9 @@ async fn of_node(cluster: &Cluster, node: NodeId) -> Option<Vec<String>> {
     };
     let memory = about.memory.and_then(MemoryUse::warning);
     let short = memory.into_iter().chain(facts.disk_free_bytes.and_then(disk::warning));
+    let erasing =
+        "is still removing erased personal data from its files. Its answers and backups already leave it out.";
+    let short = short.chain((about.is_erasing == Some(true)).then(|| erasing.to_owned()));
     let short = short.map(|warning| format!("Node {node} ({node_name}) {warning}"));
     let workers = about.failing_workers.into_iter().flatten().filter_map(notice);
     Some(short.chain(workers).collect())

@@ -86,6 +86,7 @@ impl Background {
             let is_manual: mail::ending::IsManual = usher_billing::manual::is_manual;
             self.start("ending-mail", &(worker.clone(), is_manual), mail::ending::run);
             self.start("sign-up-cleanup", &worker, sign_up::prune::run);
+            self.start("trial-names", &subjects.api, usher_privacy::trials::run);
             let (networks, proxy) = (config.webhook_networks.clone(), config.webhook_proxy.clone());
             self.start("webhooks", &(worker.clone(), networks, proxy), webhooks::sender::run);
         }

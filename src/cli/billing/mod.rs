@@ -4,6 +4,7 @@ mod adopt;
 mod money;
 mod prices;
 mod self_test;
+mod test_licenses;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -90,6 +91,15 @@ enum Verb {
     Payments {
         #[command(flatten)]
         paging: Paging,
+    },
+    /// Revoke the licenses that were bought in Stripe's test mode
+    #[command(
+        after_help = "Examples:\n  usher billing revoke-test-licenses\n  usher billing revoke-test-licenses --yes"
+    )]
+    RevokeTestLicenses {
+        /// Revoke them; without this, the command only lists them
+        #[arg(long)]
+        yes: bool,
     },
     /// Show what was sold and what is at risk
     #[command(after_help = "Examples:\n  usher billing figures\n  usher billing figures --at 30d")]
@@ -324,12 +334,13 @@ impl Noun {
             Verb::SelfTest(_) => unreachable!("it needs no server, and has run above"),
             Verb::Show => client.call(Call::get(SETTINGS.path)).await?,
             Verb::Set(changes) => {
-                let settings = client.call(Call::patch(SETTINGS.path, &changes.body()?)).await?;
-                return SETTINGS.show_with(
-                    output,
-                    &settings,
-                    "\n`usher billing test` tries these settings at Stripe.\n",
-                );
+                let body = changes.body()?;
+                let settings = client.call(Call::patch(SETTINGS.path, &body)).await?;
+                let mut advice = "\n`usher billing test` tries these settings at Stripe.\n".to_owned();
+                if body["api_key"].is_string() && settings["mode"] == "live" && test_licenses::exist(&client).await {
+                    advice += "Licenses from test mode still work. `usher billing revoke-test-licenses` lists and revokes them.\n";
+                }
+                return SETTINGS.show_with(output, &settings, &advice);
             }
             Verb::CreateWebhook => {
                 let settings = client.call(Call::post("/billing/webhook-endpoint", &json!({}))).await?;
@@ -342,6 +353,7 @@ impl Noun {
                 client.call(Call::get(SETTINGS.path)).await?
             }
             Verb::Sync { full } => client.call(Call::post("/billing/sync", &json!({"full": full}))).await?,
+            Verb::RevokeTestLicenses { yes } => return test_licenses::run(&client, output, yes).await,
             Verb::Test => return test(&client, output).await,
             Verb::Prices => return prices::list(&client, output).await,
             Verb::Subscriptions { state, paging } => {

@@ -92,6 +92,10 @@ async fn run(config: &Config) -> Answered {
         let file = KeyFile::load(&data)?;
         check_whole(&*seams.disk, &data, &file)?;
         recovery::follow_setting(config.epoch_to_begin(), &file.identity, &seams, &settings).await?;
+        if is_automatic {
+            // A client on this machine needs it as soon as the node is ready.
+            super::init::write_ca_file(&data, &file.identity)?;
+        }
         let while_sealed = async {
             starting.finish();
             systemd::status("sealed; `usher seal status` shows why");

@@ -200,7 +200,7 @@ impl View {
             return Ok(found);
         }
         let (extent, table) = (self.extent()?, self.tx.open_table(TABLE).context(FILE, "read")?);
-        let mut next = range.end;
+        let (mut next, erased) = (range.end, self.unswept(&range)?);
         for row in table.range(range.clone()).context(FILE, "read")?.rev() {
             let stored = Stored::open(&row.context(FILE, "read")?)?;
             let (first, end) = (stored.first(), stored.end());
@@ -211,7 +211,7 @@ impl View {
                 return Err(out_of_place(first));
             }
             next = first;
-            found.extend(stored.leaf());
+            found.extend(erased.hide(stored).leaf());
             if found.len() == limit {
                 return Ok(found);
             }
@@ -239,7 +239,7 @@ impl View {
             return Ok(());
         }
         let (extent, table) = (self.extent()?, self.tx.open_table(TABLE).context(FILE, "read")?);
-        let mut next = range.start;
+        let (mut next, erased) = (range.start, self.unswept(range)?);
         // A hash is stored at the index of its first record, which may be before the range.
         if let Some(gone) = pruned_hashes::covering(&table, range.start)?.filter(|gone| gone.first < range.start) {
             next = gone.end();
@@ -258,7 +258,7 @@ impl View {
                 return Err(out_of_place(first));
             }
             next = end;
-            if !take(stored) {
+            if !take(erased.hide(stored)) {
                 return Ok(());
             }
         }

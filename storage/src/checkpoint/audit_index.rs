@@ -369,7 +369,7 @@ impl View {
         let entries = self.tx.open_table(ENTRIES).context(FILE, "read")?;
         let ends = self.tx.open_table(ENDS).context(FILE, "read")?;
         let leaves = self.tx.open_table(TABLE).context(FILE, "read")?;
-        let mut walks = Vec::new();
+        let (mut walks, erased) = (Vec::new(), self.unswept(range)?);
         // The next record of each topic. A set, because one record may have several topics.
         let mut heads = std::collections::BTreeSet::new();
         for topic in topics {
@@ -385,7 +385,7 @@ impl View {
             };
             let Some((index, walk)) = head else { break };
             heads.extend(walks[walk].step()?.map(|index| (index, walk)));
-            if found.last().is_some_and(|record| record.index == index) {
+            if erased.contains(index) || found.last().is_some_and(|record| record.index == index) {
                 continue;
             }
             let wrapped = leaves.get(index).context(FILE, "read")?;
@@ -421,7 +421,7 @@ impl View {
     /// The records of these commands.
     pub(super) fn of_commands(&self, seqs: &[Seq]) -> Result<Vec<AuditRecord>, Error> {
         let table = self.tx.open_table(TABLE).context(FILE, "read")?;
-        let mut found = Vec::new();
+        let (mut found, erased) = (Vec::new(), self.unswept(&(0..u64::MAX))?);
         for seq in seqs {
             let first = self.first(|leaf| leaf.content().seq >= *seq)?;
             for row in table.range(first..).context(FILE, "read")? {
@@ -434,6 +434,7 @@ impl View {
                 found.push(record);
             }
         }
+        found.retain(|record| !erased.contains(record.index));
         Ok(found)
     }
 

@@ -8,6 +8,7 @@ use licensing::merkle::Frontier;
 use redb::{ReadableTable, WriteTransaction};
 
 use super::audit_leaves::TABLE;
+use super::erasing::Erased;
 use super::pruned_hashes::{self, Gone, Stored};
 use super::view::{FILE, View};
 use super::{audit, audit_index, dropping, unfinished_sessions};
@@ -101,7 +102,7 @@ impl View {
 }
 
 /// Fills the first gap that a segment reaches into, in an audit log with `size` records.
-pub(super) fn fill(tx: &WriteTransaction, segment: Segment, size: u64) -> Result<(), Error> {
+pub(super) fn fill(tx: &WriteTransaction, segment: Segment, size: u64, erased: &Erased) -> Result<(), Error> {
     let mut extent = audit::stored_or_found(tx)?;
     let offered = segment.range();
     let Some(gap) = extent
@@ -113,7 +114,12 @@ pub(super) fn fill(tx: &WriteTransaction, segment: Segment, size: u64) -> Result
     let is_wanted = |stored: &Stored| gap.start < stored.end() && stored.first() < gap.end && stored.end() <= size;
     let (mut fresh, mut dropped) = (Vec::new(), Vec::new());
     let mut table = tx.open_table(TABLE).context(FILE, "write")?;
-    for stored in segment.0.into_iter().filter(is_wanted) {
+    for stored in segment
+        .0
+        .into_iter()
+        .filter(is_wanted)
+        .map(|stored| erased.hide(stored))
+    {
         extent.cover(stored.first()..stored.end());
         if let Stored::Gone(gone) = stored {
             dropped.extend(replace_with_hash(&mut table, gone)?);

@@ -4,7 +4,7 @@
 //! A checkpoint is one transaction with the changed rows, new audit records, closed usage hours, the applied log id,
 //! the membership and the ledger's digest. After a crash, the file is therefore exactly one of the written checkpoints,
 //! and the Raft log is replayed from there. Installing a snapshot replaces the rows and the usage hours in one
-//! transaction too; this node's audit records remain. Old history is deleted together with checkpoints. The `FORMAT`
+//! transaction too; this node's audit records remain. Old and erased history is deleted together with checkpoints. The `FORMAT`
 //! file is updated before rows of a new cluster version are written.
 
 mod audit;
@@ -12,6 +12,7 @@ mod audit_index;
 mod audit_leaves;
 mod audit_segment;
 mod dropping;
+mod erasing;
 mod history;
 mod load;
 mod paced;
@@ -30,6 +31,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use licensing::digest::Digest;
+use licensing::id::Seq;
 use licensing::ledger::{Changes, Ledger};
 use licensing::merkle::TreeHash;
 use licensing::row::Row;
@@ -103,6 +105,8 @@ struct Held {
     audit_gaps: Vec<Range<u64>>,
     /// The hashes of blocks of audit records that were read for proofs, by their first index.
     audit_blocks: BTreeMap<u64, TreeHash>,
+    /// The last erasure whose records are swept. Known after the first checkpoint.
+    swept: Seq,
     /// The error that closed the file.
     failed: Option<Error>,
 }
@@ -173,9 +177,16 @@ impl StateFile {
             if let Some(version) = cluster_version(&changes) {
                 shared.raise_format(version)?;
             }
-            shared.tables.write(&changes, &mark)
+            let swept = shared.tables.write(&changes, &mark)?;
+            shared.held().swept = swept;
+            Ok(())
         })
         .await
+    }
+
+    /// The last erasure of whose audit records the file has only the hashes.
+    pub fn swept_erasure(&self) -> Seq {
+        self.shared.held().swept
     }
 
     /// The index of the last entry in the file; 0 if there is no checkpoint. The Raft log may be purged up to here.

@@ -13,7 +13,14 @@ pub(super) const LEAVES_AT_ONCE: usize = 1_000;
 
 /// The progress stored under a name, if there is any.
 pub(super) fn stored<T: DeserializeOwned>(tx: &WriteTransaction, name: &str) -> Result<Option<T>, Error> {
-    let marks = tx.open_table(MARKS).context(FILE, "read")?;
+    stored_in(&tx.open_table(MARKS).context(FILE, "read")?, name)
+}
+
+/// The same in the open table.
+pub(super) fn stored_in<T: DeserializeOwned>(
+    marks: &impl ReadableTable<&'static str, &'static [u8]>,
+    name: &str,
+) -> Result<Option<T>, Error> {
     let Some(wrapped) = marks.get(name).context(FILE, "read")? else {
         return Ok(None);
     };

@@ -24,6 +24,12 @@ pub struct Gone {
 const LEVELS_MAX: u8 = 63;
 
 impl Gone {
+    /// The hash of one record.
+    pub(super) fn of(record: &AuditRecord) -> Self {
+        let (first, hash) = (record.index, TreeHash::leaf(&record.leaf));
+        Self { first, level: 0, hash }
+    }
+
     /// The index after its last record.
     pub const fn end(&self) -> u64 {
         self.first + (1 << self.level)
@@ -130,8 +136,7 @@ pub(super) fn covering(table: &impl ReadableTable<u64, &'static [u8]>, index: u6
 
 /// Replaces a record with its hash.
 pub(super) fn drop_leaf(table: &mut Table<'_, u64, &'static [u8]>, record: &AuditRecord) -> Result<(), Error> {
-    let (first, hash) = (record.index, TreeHash::leaf(&record.leaf));
-    put(table, Gone { first, level: 0, hash })
+    put(table, Gone::of(record))
 }
 
 /// Stores a hash, merged with its neighbours.

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use licensing::history::UsageHour;
+use licensing::id::Seq;
 use licensing::ledger::Changes;
 use licensing::row::Row;
 use licensing::time::{At, Hour};
@@ -77,9 +78,11 @@ impl StateTables {
         Ok(tables)
     }
 
-    /// Writes changes with their position.
-    pub(super) fn write(&self, changes: &Changes, mark: &Mark) -> Result<(), Error> {
-        let corrections = self.view()?.clock_corrections()?;
+    /// Writes changes with their position. Returns the last erasure whose records are swept.
+    pub(super) fn write(&self, changes: &Changes, mark: &Mark) -> Result<Seq, Error> {
+        let (corrections, sweep) = self
+            .view()
+            .and_then(|view| Ok((view.clock_corrections()?, view.next_sweep()?)))?;
         self.transact(|tx| {
             write_rows(tx, changes)?;
             audit::append(tx, &changes.audit)?;
@@ -89,14 +92,17 @@ impl StateTables {
                 dropping::usage_was_replaced(tx)?;
             }
             dropping::advance(tx, &changes.kept_from, &corrections)?;
-            write_mark(tx, mark)
+            let swept = sweep.run(tx)?;
+            write_mark(tx, mark).map(|()| swept)
         })
     }
 
     /// Adds audit records that are missing.
     pub(super) fn fill(&self, segment: Segment) -> Result<(), Error> {
-        let size = self.view()?.audit_size()?;
-        self.transact(|tx| audit_segment::fill(tx, segment, size))
+        let (size, erased) = self
+            .view()
+            .and_then(|view| Ok((view.audit_size()?, view.erased(&segment.range())?)))?;
+        self.transact(|tx| audit_segment::fill(tx, segment, size, &erased))
     }
 
     /// Replaces all rows. The audit records remain, because snapshots do not contain them.
@@ -131,12 +137,12 @@ impl StateTables {
         self.db.as_ref().expect("it is taken by drop alone")
     }
 
-    fn transact(&self, work: impl FnOnce(&WriteTransaction) -> Result<(), Error>) -> Result<(), Error> {
+    fn transact<T>(&self, work: impl FnOnce(&WriteTransaction) -> Result<T, Error>) -> Result<T, Error> {
         let mut tx = self.db().begin_write().context(FILE, "write")?;
         tx.set_two_phase_commit(true);
         tx.set_quick_repair(true);
-        work(&tx)?;
-        tx.commit().context(FILE, "sync")
+        let result = work(&tx)?;
+        tx.commit().context(FILE, "sync").map(|()| result)
     }
 }
 

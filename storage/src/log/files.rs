@@ -59,11 +59,15 @@ impl LogFiles {
             && let bytes = record.encode()
             && wal.has_room_for(bytes.len())
         {
-            wal.append(&bytes)?;
+            wal.append(&bytes, record.entries.first().map(|(index, _)| *index))?;
             lock(&self.tail).extend(record);
             return Ok(());
         }
-        self.commit(wal, changes)
+        self.commit(wal, changes)?;
+        changes.iter().try_for_each(|change| match change {
+            Change::Purge(index, _) => wal.forget_up_to(*index),
+            _ => Ok(()),
+        })
     }
 
     /// Reads entries from the start of the range, until one is missing or `bytes_max` is reached.

@@ -36,7 +36,11 @@ pub(super) struct Wal {
     cycle: u64,
     /// The first block that this cycle has not used.
     next: usize,
+    /// For each block, an index that no entry in it is below. [`NO_ENTRY`] if it has none.
+    lowest: [u64; BLOCKS],
 }
+
+const NO_ENTRY: u64 = u64::MAX;
 
 impl Wal {
     /// Prepares an empty file. It has no room before the first cycle begins.
@@ -51,7 +55,7 @@ impl Wal {
         file.write_at(offset(BLOCKS), &last_block(store))
             .context(FILE, "create")?;
         file.sync().context(FILE, "sync")?;
-        Ok(Self::without_room(file, 0))
+        Ok(Self::without_room(file, 0, [NO_ENTRY; BLOCKS]))
     }
 
     /// Opens the file and returns the records of `cycle`. It has no room before the next cycle begins, because a torn
@@ -64,14 +68,17 @@ impl Wal {
         let mut bytes = vec![0; FILE_BYTES];
         file.read_at(0, &mut bytes).context(FILE, "read")?;
         check_last_block(&bytes[BLOCKS * BLOCK_BYTES..], store)?;
-        Ok((Self::without_room(file, cycle), records(&bytes, cycle)?))
+        let is_blank = |block: usize| bytes[block * BLOCK_BYTES..][..BLOCK_BYTES] == [0; BLOCK_BYTES];
+        let lowest = std::array::from_fn(|block| if is_blank(block) { NO_ENTRY } else { 0 });
+        Ok((Self::without_room(file, cycle, lowest), records(&bytes, cycle)?))
     }
 
-    const fn without_room(file: Box<dyn File>, cycle: u64) -> Self {
+    const fn without_room(file: Box<dyn File>, cycle: u64, lowest: [u64; BLOCKS]) -> Self {
         Self {
             file,
             cycle,
             next: BLOCKS,
+            lowest,
         }
     }
 
@@ -80,12 +87,27 @@ impl Wal {
         blocks_for(len) <= BLOCKS - self.next
     }
 
-    /// Writes a record for which there is room, and syncs it.
-    pub(super) fn append(&mut self, record: &[u8]) -> Result<(), Error> {
+    /// Writes a record for which there is room, and syncs it. `first` is the index of its first entry.
+    pub(super) fn append(&mut self, record: &[u8], first: Option<u64>) -> Result<(), Error> {
         let blocks = encode_blocks(self.cycle, self.next, record);
         self.file.write_at(offset(self.next), &blocks).context(FILE, "write")?;
         self.file.sync().context(FILE, "sync")?;
+        self.lowest[self.next..][..blocks_for(record.len())].fill(first.unwrap_or(NO_ENTRY));
         self.next += blocks_for(record.len());
+        Ok(())
+    }
+
+    /// Overwrites the blocks of earlier cycles that may have entries up to `index`, so that erased data leaves the file. The
+    /// next sync makes that durable. Most purges end far before the entries in this file, and write nothing.
+    pub(super) fn forget_up_to(&mut self, index: u64) -> Result<(), Error> {
+        for block in self.next..BLOCKS {
+            if self.lowest[block] <= index {
+                self.file
+                    .write_at(offset(block), &[0; BLOCK_BYTES])
+                    .context(FILE, "write")?;
+                self.lowest[block] = NO_ENTRY;
+            }
+        }
         Ok(())
     }
 

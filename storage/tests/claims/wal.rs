@@ -104,6 +104,26 @@ fn truncated_entries_do_not_return_from_the_wal() {
 }
 
 #[test]
+fn purged_entries_leave_the_wal_also_after_a_restart() {
+    simulate(async {
+        let has = |disk: &FaultyDisk, text: &str| String::from_utf8_lossy(&disk.contents(WAL).unwrap()).contains(text);
+        let purge = async |log: &RaftLog, index| {
+            log.purge(index, Vec::new(), Box::new(Result::unwrap));
+            log.flush().await.unwrap();
+        };
+        let (disk, log) = fresh(9, 2).await;
+        append_each(&log, 0..10).await;
+        purge(&log, 4).await;
+        assert_eq!((has(&disk, "entry 4"), has(&disk, "entry 5")), (false, true));
+        let disk = disk.process_end();
+        let (log, _) = RaftLog::open(Arc::new(disk.clone())).await.unwrap();
+        purge(&log, 7).await;
+        assert!(!has(&disk, "entry 7"));
+        assert_eq!(log.read(8..10, usize::MAX).await.unwrap(), entries(8..10));
+    });
+}
+
+#[test]
 fn a_flipped_bit_in_the_wal_is_found_unless_it_is_in_the_newest_write() {
     simulate(async {
         let (disk, log) = fresh(7, 2).await;

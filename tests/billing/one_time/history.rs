@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::catalogue::{License, LicenseStatus};
+use licensing::catalogue::{CreateCustomer, License, LicenseStatus, UpdateCustomer};
 use licensing::command::Command;
-use licensing::id::LicenseId;
+use licensing::erasure::{ERASED_CUSTOMER, Erase, Personal};
+use licensing::id::{CustomerId, LicenseId};
 use licensing::outcome::Rejection;
 use licensing::time::{At, Span};
 use licensing::version::ClusterVersion;
@@ -18,6 +19,7 @@ use usher_billing::settings::{OnDispute, OnRefund, Policy};
 use usher_billing::{days, key};
 use usher_node::documents::{self, Transaction};
 use usher_notices::mail::{self, Kind};
+use usher_people::sign_up::unopened;
 
 use super::model::Model;
 use crate::fault::Fault;
@@ -26,6 +28,7 @@ use crate::invariants::Watch;
 use crate::vendor::{CUSTOMER, PLANS, Vendor};
 
 const PAYMENTS_MAX: usize = 10;
+const TEAM: CustomerId = CustomerId::from_bytes([9; 16]);
 
 /// A node that is reconciling a payment.
 struct Node {
@@ -91,6 +94,8 @@ impl History {
             5..=10 => self.stripe[any].change(&mut self.chance),
             11 => self.vendor.wait(days([20, 400][self.chance.below(2)])),
             12 => self.person(any),
+            24 if self.version == ClusterVersion::V4 => self.erase(),
+            25 if self.version == ClusterVersion::V4 => self.merge(),
             // Events are lost, repeated and reordered, so any payment may be fetched at any time.
             13..=22 => {
                 let node = self.fetch(any);
@@ -163,6 +168,57 @@ impl History {
         if self.vendor.apply(command).is_ok() {
             let status = self.vendor.ledger.license(license).unwrap().status.clone();
             self.decided.insert(license, status);
+        }
+    }
+
+    /// Erases the customer's name, and the reasons that people gave.
+    fn erase(&mut self) {
+        let is_by_person = |(_, status): &(&LicenseId, &LicenseStatus)| **status != LicenseStatus::Active;
+        let licenses: Vec<_> = self.decided.iter().filter(is_by_person).map(|(id, _)| *id).collect();
+        let erase = Erase {
+            rows: licenses.iter().copied().map(Personal::Reason).collect(),
+            ..Erase::default()
+        };
+        let rename = UpdateCustomer {
+            id: CUSTOMER,
+            if_version: None,
+            name: Some(ERASED_CUSTOMER.into()),
+            email: Some(None),
+            reference: Some(None),
+        };
+        self.vendor.apply(Command::Erase(Box::new(erase))).unwrap();
+        self.vendor.apply(Command::UpdateCustomer(rename)).unwrap();
+        self.watch.reach("erased", !licenses.is_empty());
+        for id in licenses {
+            self.decided
+                .insert(id, self.vendor.ledger.license(id).unwrap().status.clone());
+        }
+    }
+
+    /// The buyer adds all purchases to an account. Stripe's metadata still name the first customer.
+    fn merge(&mut self) {
+        let team = CreateCustomer {
+            id: TEAM,
+            name: "Team".into(),
+            email: None,
+            reference: None,
+        };
+        if self.vendor.apply(Command::CreateCustomer(team)).is_ok() {
+            let mut transaction = Transaction::default();
+            unopened::merge(&mut transaction, CUSTOMER, TEAM);
+            self.vendor.commit(transaction).unwrap();
+        }
+        let licenses = unopened::licenses(&self.vendor.ledger, CUSTOMER).map(|row| (row.id, row.version));
+        for (license, if_version) in licenses.collect::<Vec<_>>() {
+            let customer = TEAM;
+            self.vendor
+                .apply(Command::MoveLicense {
+                    license,
+                    if_version,
+                    customer,
+                })
+                .unwrap();
+            self.watch.reach("merged", true);
         }
     }
 
@@ -358,6 +414,10 @@ impl History {
             return seats;
         }
         self.watch.check(PaidMeansUsable, license.expires_at.is_none());
+        self.watch.check(
+            OneSaleOneLicense,
+            license.customer == unopened::present_customer(ledger, CUSTOMER),
+        );
         self.watch.check(Seats, license.seats == Some(seats));
         self.watch.check(
             Convergence,

@@ -21,7 +21,7 @@ fn licenses_follow_one_time_payments_whatever_is_lost_repeated_or_reordered() {
         reached.extend(watch.reached);
     }
     assert!(
-        count < 500 || reached.len() == 14,
+        count < 500 || reached.len() == 16,
         "the histories miss a case: {reached:?}"
     );
 }

@@ -42,7 +42,7 @@ def finish(usher: OneNode, secret: str, totp: str | None = None) -> Answer:
 def test_a_link_signs_in_once_and_does_nothing_else(usher: OneNode, relay: Relay) -> None:
     secret, browser = link(usher, relay), Client(usher.urls)
     found = {"email": ANN, "return_to": "/portal/billing"}
-    assert browser.must("POST", "/sign-in/link/preview", {"secret": secret}) == found
+    assert browser.must("POST", "/sign-in/link/preview", {"secret": secret}).items() >= found.items()
     assert browser.call("GET", "/me").status == 401
     assert browser.call("POST", "/password-reset/finish", {"secret": secret, "password": PASSWORD}).status == 410
     assert browser.call("POST", "/sign-in/link/finish", {"secret": secret}, sec_fetch_site="cross-site").status == 403
@@ -96,4 +96,4 @@ def test_all_get_the_same_answer_and_only_members_with_a_confirmed_address_a_mai
 
 
 def test_it_needs_an_smtp_server(usher: OneNode) -> None:
-    assert (usher.must("GET", "/sign-in/link"), ask(usher).status) == ({"by_mail": False}, 403)
+    assert (usher.must("GET", "/sign-in/link")["by_mail"], ask(usher).status) == (False, 403)

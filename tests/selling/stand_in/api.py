@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 from functools import partial
 from typing import Any, NamedTuple
 
-from . import catalog, charges, clock, endpoints, invoices, payment_methods, sessions, subscriptions
+from . import catalog, charges, clock, endpoints, invoices, payment_methods, payments, sessions, subscriptions
 from .form import Form, Json, Refused
 from .store import Store, listed, member, public
 
@@ -42,10 +42,12 @@ def _matches(found: Json, form: Form) -> bool:
         return False
     if (types := form.below("types")) and not any(fnmatchcase(found["type"], each) for each in types.values()):
         return False
+    if "code" in form and found["code"].lower() != form["code"].lower():
+        return False
     if "price" in form and all(item["price"]["id"] != form["price"] for item in found["items"]["data"]):
         return False
     for name in FILTERS[found["object"]].split():
-        if name in form and name not in ("created.gte", "price") and (name, form[name]) != ("status", "all"):
+        if name in form and name not in ("created.gte", "price", "code") and (name, form[name]) != ("status", "all"):
             value = found[f"_{name}"] if f"_{name}" in found else member(found, name)
             if value != (form.flag(name) if isinstance(value, bool) else form[name]):
                 return False
@@ -100,6 +102,7 @@ FILTERS = {
     "payment_intent": "customer",
     "price": "active product type",
     "product": "active",
+    "promotion_code": "active code",
     "refund": "charge payment_intent",
     "subscription": "customer price status",
     "webhook_endpoint": "",
@@ -117,7 +120,8 @@ ROUTES = [
         "mode customer client_reference_id line_items.0.price line_items.0.quantity success_url cancel_url metadata.* "
         "subscription_data.metadata.* subscription_data.trial_period_days allow_promotion_codes automatic_tax.enabled "
         "tax_id_collection.enabled customer_update.address customer_update.name currency billing_address_collection "
-        "consent_collection.terms_of_service managed_payments.enabled invoice_creation.enabled",
+        "consent_collection.terms_of_service managed_payments.enabled invoice_creation.enabled customer_creation "
+        "discounts.0.promotion_code",
     ),
     Route("checkout.session", "expire", sessions.expire_checkout),
     Route("customer", "create", catalog.create_customer, "name email metadata.* test_clock"),
@@ -133,6 +137,12 @@ ROUTES = [
     Route("invoice", "pay", invoices.pay, "paid_out_of_band payment_method"),
     Route("invoice", "list_lines", _list_lines, "limit starting_after"),
     Route("invoice", "void_invoice", invoices.void),
+    Route(
+        "payment_intent",
+        "create",
+        payments.pay_off_session,
+        "amount currency customer payment_method confirm off_session",
+    ),
     Route("payment_method", "retrieve", lambda _store, found, _form: found),
     Route("payment_method", "attach", payment_methods.attach, "customer"),
     Route(

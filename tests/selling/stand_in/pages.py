@@ -1,4 +1,4 @@
-"""The pages that a buyer sees at Stripe: Checkout, the customer portal, and an invoice."""
+"""The pages that a buyer sees at Stripe: Checkout, the customer portal, a receipt, and an invoice."""
 
 from html import escape
 from typing import NamedTuple
@@ -8,6 +8,7 @@ from .form import Form, Json, Refused
 from .store import Store
 
 GOOD_CARD = "4242424242424242"
+DETAILS = "<label>Email <input name=email required></label> <label>Cardholder name <input name=name></label> "
 
 
 class Redirect(NamedTuple):
@@ -22,6 +23,9 @@ def render(store: Store, path: str, form: Form) -> str | Redirect:
                 return _checkout(store, store.get("checkout.session", id), form)
             case ["portal", id]:
                 return _portal(store, store.get("billing_portal.session", id), form)
+            case ["receipt", id]:
+                charge = store.get("charge", id)
+                return _page("Receipt", f"<p>{_money(charge['amount'], charge)} paid</p>")
             case ["invoice", id]:
                 return _invoice(store, store.get("invoice", id), form)
     except Refused as refused:
@@ -32,6 +36,7 @@ def render(store: Store, path: str, form: Form) -> str | Redirect:
 def _checkout(store: Store, session: Json, form: Form) -> str | Redirect:
     is_once = session["mode"] == "payment"
     if form and _card(form) == "good":
+        session["_entered"] = Form({name: form[name] for name in ("email", "name") if name in form})
         (sessions.pay_checkout if is_once else sessions.complete_checkout)(store, session)
         return Redirect(session["success_url"].replace("{CHECKOUT_SESSION_ID}", session["id"]))
     order = session["_order"]
@@ -41,7 +46,7 @@ def _checkout(store: Store, session: Json, form: Form) -> str | Redirect:
         f"{'Pay for' if is_once else 'Subscribe to'} {store.get('product', price['product'])['name']}",
         f"<p>{_money(session['amount_total'], session)} {when}, quantity {seats}</p>",
         "<p role=alert>Your card was declined.</p>" if form else "",
-        _card_form("Pay" if is_once else "Subscribe"),
+        _card_form("Pay" if is_once else "Subscribe", "" if session["customer"] else DETAILS),
         _link(session["cancel_url"], "Back") if session["cancel_url"] else "",
     )
 
@@ -83,8 +88,9 @@ def _card(form: Form) -> payment_methods.Behaviour:
     return "good" if form["card"].replace(" ", "") == GOOD_CARD else "declined"
 
 
-def _card_form(action: str) -> str:
-    return f"<form method=post><label>Card number <input name=card required></label> <button>{action}</button></form>"
+def _card_form(action: str, more: str = "") -> str:
+    card = "<label>Card number <input name=card required></label>"
+    return f"<form method=post>{more}{card} <button>{action}</button></form>"
 
 
 def _money(amount: int, of: Json) -> str:

@@ -1,7 +1,7 @@
-"""One-time payments on Checkout's page."""
+"""One-time payments on Checkout's page, or with a stored card."""
 
 from . import invoices
-from .form import Json
+from .form import Form, Json, Refused
 from .store import Store
 
 
@@ -11,22 +11,37 @@ def complete(store: Store, session: Json, by_debit: bool) -> None:
     if not session["amount_total"]:
         session["payment_status"] = "no_payment_required"
     else:
-        money = {"amount": session["amount_total"], "currency": session["currency"], "customer": session["customer"]}
-        intent = store.add("payment_intent", **money, status="processing")
-        charge = store.add(
-            "charge",
-            **money,
-            amount_refunded=0,
-            disputed=False,
-            payment_intent=intent["id"],
-            payment_method_details={"type": "sepa_debit" if by_debit else "card"},
-            refunded=False,
-            status="pending",
-        )
-        intent["latest_charge"], session["payment_intent"] = charge["id"], intent["id"]
+        session["payment_intent"] = _begin(store, session["amount_total"], session, by_debit)["id"]
         if not by_debit:
             _settle(store, session, succeeds=True)
     store.emit("checkout.session.completed", session)
+
+
+def _begin(store: Store, amount: int, order: Json, by_debit: bool) -> Json:
+    money = {"amount": amount, "currency": order["currency"], "customer": order["customer"]}
+    intent = store.add("payment_intent", **money, status="processing")
+    charge = store.add(
+        "charge",
+        **money,
+        amount_refunded=0,
+        disputed=False,
+        payment_intent=intent["id"],
+        payment_method_details={"type": "sepa_debit" if by_debit else "card"},
+        refunded=False,
+        status="pending",
+    )
+    charge["receipt_url"], intent["latest_charge"] = f"{store.url}/receipt/{charge['id']}", charge["id"]
+    return intent
+
+
+def pay_off_session(store: Store, form: Form) -> Json:
+    """Charges a stored card that works."""
+    if not (form.flag("confirm") and form.flag("off_session")):
+        raise Refused("The stand-in only has payments that are confirmed off session.")
+    store.get("payment_method", form["payment_method"])
+    intent = _begin(store, form.number("amount"), form, by_debit=False)
+    intent["status"] = store.get("charge", intent["latest_charge"])["status"] = "succeeded"
+    return intent
 
 
 def settle_debit(store: Store, session: Json, succeeds: bool) -> None:

@@ -45,6 +45,23 @@ class Stripe:
         self._server.shutdown()
         self._server.server_close()
 
+    def go_live(self) -> None:
+        """Live mode has its own key, and none of the objects of test mode."""
+        with self.lock:
+            self.key, self.store.live = new_id("sk_live"), True
+            self.store.objects.clear()
+            self.store.add("billing_portal.configuration", active=True, is_default=True)
+
+    def add_promotion_code(self, code: str, percent_off: int, product: str | None = None) -> None:
+        """With `product`, its coupon applies only to that product."""
+        with self.lock:
+            self.store.add("promotion_code", active=True, code=code, _percent_off=percent_off, _product=product)
+
+    def enter_details(self, session: str, email: str, name: str | None = None) -> None:
+        """A buyer without a customer fills in the payment page."""
+        with self.lock:
+            self.store.get("checkout.session", session)["_entered"] = Form(email=email, name=name or "")
+
     def add_endpoint(self, *urls: str, types: list[str] | None = None, thin: bool = False) -> Endpoint:
         self.endpoints.append(Endpoint(list(urls), types, thin))
         return self.endpoints[-1]

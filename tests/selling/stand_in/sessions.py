@@ -1,7 +1,7 @@
 """Sessions of Checkout and of the customer portal."""
 
 from . import payment_methods, payments, subscriptions
-from .catalog import choose_currency, cost, price_for_sale
+from .catalog import choose_currency, cost, create_customer, price_for_sale
 from .form import Form, Json, Refused
 from .store import DAY, Store
 
@@ -20,23 +20,26 @@ def create_checkout(store: Store, form: Form) -> Json:
     if form.get("consent_collection.terms_of_service") == "required" and not store.terms_url:
         raise Refused("You cannot collect consent to your terms of service unless a URL is set in the Dashboard.")
     for feature, needed in (("automatic_tax", "address"), ("tax_id_collection", "name")):
-        if form.flag(f"{feature}.enabled") and form.get(f"customer_update.{needed}") != "auto":
+        if "customer" in form and form.flag(f"{feature}.enabled") and form.get(f"customer_update.{needed}") != "auto":
             raise Refused(f"With an existing customer, {feature} needs customer_update[{needed}]=auto.")
     # The session's own metadata are not copied to the subscription.
     order = form.below("subscription_data")
-    order["customer"] = store.get("customer", form["customer"])["id"]
+    customer = _customer(store, mode, form)
     order["items.0.price"] = price["id"]
-    order["currency"] = choose_currency(store, order["customer"], price, form)
+    order["currency"] = choose_currency(store, customer or "", price, form)
     order["automatic_tax.enabled"] = form.get("automatic_tax.enabled", "false")
     order["items.0.quantity"] = str(form.number("line_items.0.quantity"))
     order["invoice_creation.enabled"] = "true" if is_managed else form.get("invoice_creation.enabled", "false")
+    percent_off = _discount(store, price, form)
     session = store.add(
         "checkout.session",
-        amount_total=cost(price, order.number("items.0.quantity"), order["currency"]),
+        amount_total=cost(price, order.number("items.0.quantity"), order["currency"]) * (100 - percent_off) // 100,
         cancel_url=form.get("cancel_url"),
         client_reference_id=form.get("client_reference_id"),
         currency=order["currency"],
-        customer=order["customer"],
+        customer=customer,
+        customer_creation=form.get("customer_creation"),
+        customer_details=None,
         expires_at=store.now + DAY,
         invoice=None,
         managed_payments={"enabled": is_managed},
@@ -53,6 +56,37 @@ def create_checkout(store: Store, form: Form) -> Json:
     return session
 
 
+def _customer(store: Store, mode: str, form: Form) -> str | None:
+    if "customer_creation" in form and (mode != "payment" or "customer" in form):
+        raise Refused("`customer_creation` can only be used in `payment` mode, without `customer`.")
+    if "customer" not in form and form.below("customer_update"):
+        raise Refused("`customer_update` can only be used with `customer`.")
+    return str(store.get("customer", form["customer"])["id"]) if "customer" in form else None
+
+
+def _discount(store: Store, price: Json, form: Form) -> int:
+    """The percentage by which a one-time payment is reduced."""
+    if "discounts.0.promotion_code" not in form:
+        return 0
+    if "allow_promotion_codes" in form:
+        raise Refused("You may only specify one of these parameters: allow_promotion_codes, discounts.")
+    code = store.get("promotion_code", form["discounts.0.promotion_code"])
+    if code["_product"] not in (None, price["product"]):
+        raise Refused("This promotion code cannot be redeemed because it does not apply to anything in this order.")
+    return int(code["_percent_off"])
+
+
+def _take_details(store: Store, session: Json) -> None:
+    """A subscription always gets a customer, and a payment only if the session asks for one."""
+    _require_open(session)
+    if not session["customer"]:
+        entered = session["_entered"]
+        session["customer_details"] = {"email": entered["email"], "name": entered.get("name") or None}
+        if session["mode"] == "subscription" or session["customer_creation"] == "always":
+            session["customer"] = create_customer(store, Form({k: v for k, v in entered.items() if v}))["id"]
+    session["_order"]["customer"] = session["customer"]
+
+
 def _check_managed(store: Store, price: Json, form: Form) -> None:
     for name in ("automatic_tax", "tax_id_collection", "customer_update", "invoice_creation"):
         if form.below(name):
@@ -63,7 +97,7 @@ def _check_managed(store: Store, price: Json, form: Form) -> None:
 
 def complete_checkout(store: Store, session: Json, paid: bool = True, by_debit: bool = False) -> Json:
     """Returns the subscription. If it is not paid yet, it is incomplete, or already active with a bank debit."""
-    _require_open(session)
+    _take_details(store, session)
     order = session["_order"]
     if order.flag("automatic_tax.enabled"):
         store.get("customer", session["customer"])["address"] = {"country": "US"}
@@ -78,7 +112,7 @@ def complete_checkout(store: Store, session: Json, paid: bool = True, by_debit: 
 
 def pay_checkout(store: Store, session: Json, by_debit: bool = False) -> None:
     """Completes a session for a one-time payment."""
-    _require_open(session)
+    _take_details(store, session)
     payments.complete(store, session, by_debit)
 
 

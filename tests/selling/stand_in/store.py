@@ -26,6 +26,7 @@ PREFIXES = {
     "payment_method": "pm",
     "price": "price",
     "product": "prod",
+    "promotion_code": "promo",
     "refund": "re",
     "subscription": "sub",
     "subscription_schedule": "sub_sched",
@@ -70,11 +71,12 @@ class Store:
         """Whether Checkout uses Managed Payments unless a session turns it off, as in many new accounts."""
         self.terms_url: str | None = None
         """The terms of service in the dashboard's settings."""
+        self.live = False
         self.objects: dict[str, Json] = {}
         self._on_event = on_event
 
     def add(self, kind: str, /, **members: Any) -> Json:
-        made = {"id": new_id(PREFIXES[kind]), "object": kind, "created": self.now, "livemode": False, **members}
+        made = {"id": new_id(PREFIXES[kind]), "object": kind, "created": self.now, "livemode": self.live, **members}
         self.objects[made["id"]] = made
         return made
 

@@ -93,7 +93,11 @@ function WhomToAsk({ hint, admins }: { hint: string; admins?: Activation['admins
   );
 }
 
-export function FirstSteps(props: { product: string; activation: Activation; value?: string }) {
+export function FirstSteps(props: {
+  product: string;
+  activation: Pick<Activation, 'activation_text' | 'download_url'>;
+  value?: string;
+}) {
   const { activation_text, download_url } = props.activation;
   return (
     <>

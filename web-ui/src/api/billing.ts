@@ -57,7 +57,7 @@ export const billing = {
       queryFn: () => body(api.GET('/api/v1/licenses/{id}/billing/invoices', { params: { path: { id } } })),
       ...RARELY,
     }),
-  preview: (id: string, change: { seats: number; price?: string }) =>
+  preview: (id: string, change: { seats?: number; price?: string }) =>
     queryOptions({
       queryKey: ['preview', id, change],
       queryFn: () =>

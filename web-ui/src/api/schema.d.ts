@@ -179,6 +179,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/billing/payments/{id}/receipt": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the receipt and the invoice of a one-time payment. They stay with the payer if the license moves. */
+        get: operations["get_payment_receipt"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/billing/portal": {
         parameters: {
             query?: never;
@@ -330,6 +347,24 @@ export interface paths {
         /** Test the connection to Stripe. With a temporary customer, it opens and expires a payment page for each offered price. */
         post: operations["test_stripe"];
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/billing/test-licenses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the licenses that were bought in test mode and have not ended. */
+        get: operations["list_test_licenses"];
+        put?: never;
+        post?: never;
+        /** Revoke the licenses that were bought in test mode. This cannot be undone. */
+        delete: operations["revoke_test_licenses"];
         options?: never;
         head?: never;
         patch?: never;
@@ -2436,6 +2471,60 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/personal-data/erase": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Erase the names, addresses, host names and reasons of a customer or a person, on every node. This cannot be undone. Licenses
+         *     and amounts stay. If the call fails, repeat it.
+         */
+        post: operations["erase_personal_data"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/personal-data/export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Get everything that is stored about a customer or a person. The audit log records it. The call reads the whole audit log. */
+        post: operations["export_personal_data"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/personal-data/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Show what an erasure would remove, and what is in its way. Nothing is changed. */
+        post: operations["preview_erasure"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/plans": {
         parameters: {
             query?: never;
@@ -2782,6 +2871,57 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/shop/purchases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Buy a plan without an account: send the buyer to `checkout_url`. The response sets the cookie that gets the key afterwards. */
+        post: operations["start_guest_purchase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/shop/purchases/{id}/complete": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Get the key of a purchase without an account, with the cookie of its start. Repeat the call while the purchase is `pending`. */
+        post: operations["complete_guest_purchase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/shop/test-purchases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Buy a plan as a buyer without an account does. This also works in test mode, in which anybody could pay with a test card. */
+        post: operations["start_test_purchase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/sign-in/callback": {
         parameters: {
             query?: never;
@@ -2808,12 +2948,30 @@ export interface paths {
         };
         /** Get whether people can sign in with a mailed link. */
         get: operations["get_sign_in_link"];
-        put?: never;
+        /** Choose whether mailed links also open the customers that staff have made or imported. */
+        put: operations["set_sign_in_link"];
         /**
-         * Mail a link that signs in, at most three times per hour to one address. Only customers' people with a confirmed
-         *     address and no account at an identity provider get one.
+         * Mail a link that signs in, at most three times per hour to one address. Only two kinds of address get one: that of a
+         *     customer's person, if it is confirmed and has no account at an identity provider, and that of a customer without people.
          */
         post: operations["start_sign_in_link"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/sign-in/link/claim": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Add purchases to the account of a mailed link, with their licenses, payments and subscriptions. The link is not used up. */
+        post: operations["claim_purchases"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3636,6 +3794,7 @@ export interface components {
         /** @description Whose portal to open. */
         BillingPortalRequest: {
             customer_id?: components["schemas"]["CustomerId"] | null;
+            license_id?: components["schemas"]["LicenseId"] | null;
         };
         /** @description The settings of billing and the state of its worker. Secrets are never returned. */
         BillingSettings: {
@@ -3787,6 +3946,11 @@ export interface components {
             entitlements: string[];
             /** @description Up to 50 users or machines that would compete for the remaining seats. */
             holders: string[];
+            /**
+             * Format: int32
+             * @description The seats that the license would have.
+             */
+            seats: number;
             /** Format: int32 */
             seats_in_use: number;
             /**
@@ -4222,6 +4386,30 @@ export interface components {
         Entitlements: {
             [key: string]: true | number | string;
         };
+        /** @description What an erasure removes. */
+        ErasureReport: {
+            /** @description Audit records of which only hashes remain. */
+            audit_records: number;
+            /** @description Activated computers. They lose their names, and keep working. */
+            computers: number;
+            /** @description The customer's name, or the addresses of the person. */
+            name: string;
+            named_seats: number;
+            /** @description What else you may have to do. */
+            notes: string[];
+            /** @description What must be done first. The erasure is refused until this is empty. */
+            obstacles: string[];
+            people: number;
+            /** @description Licenses whose rules are removed, or that name the person. */
+            rules: number;
+            /** @description Running sessions. They lose their names, and end only if their seat is named. */
+            sessions: number;
+        };
+        /** @description Whose data to erase. Send one of the members. */
+        ErasureRequest: {
+            customer?: components["schemas"]["Handle"] | null;
+            person?: components["schemas"]["Handle"] | null;
+        };
         /**
          * @description Types of events.
          * @enum {string}
@@ -4471,6 +4659,31 @@ export interface components {
             /** @description The host name that its client reported; `null` if it is not recorded. */
             host?: string | null;
             revoked_session?: components["schemas"]["SessionName"] | null;
+        };
+        /** @description A license that was bought without an account. */
+        GuestLicense: {
+            /** @description What to do with the key, which `{key}` stands for. */
+            activation_text: string;
+            download_url?: string | null;
+            id: components["schemas"]["LicenseId"];
+            /** @description What it counts, such as `3 computers`. */
+            includes: string;
+            key: string;
+            plan_name: string;
+            product_name: string;
+        };
+        /** @description A purchase without an account. */
+        GuestPurchase: {
+            /** @description Stripe's payment page. */
+            checkout_url?: string | null;
+            /** @description The address that the buyer has entered there. */
+            email?: string | null;
+            /** @description Its id at Stripe. */
+            id: string;
+            license?: components["schemas"]["GuestLicense"] | null;
+            /** @description Whether that address gets the key by mail. */
+            mailed: boolean;
+            status: components["schemas"]["PurchaseStatus"];
         };
         /** @description An id, code or reference that identifies a resource. */
         Handle: string;
@@ -4890,7 +5103,7 @@ export interface components {
             pdf_url?: string | null;
             /**
              * Format: int64
-             * @description What went back of a one-time payment, by refunds and lost disputes.
+             * @description What went back, by refunds and lost disputes.
              */
             returned: number;
             /** @description `open`, `paid`, `uncollectible` or `void`. */
@@ -5266,8 +5479,18 @@ export interface components {
             /** @description What needs an operator's attention now. */
             warnings: string[];
         };
+        /** @description A customer on the page of a link. */
+        LinkCustomer: {
+            created_at: components["schemas"]["Timestamp"];
+            id: components["schemas"]["CustomerId"];
+            /** @description The product and plan of up to ten licenses. */
+            licenses: string[];
+            name: string;
+        };
         /** @description A link that signs in. */
         LinkLogin: {
+            /** @description Must be `true` if the preview has `leaves_team`. */
+            leave_team?: boolean;
             /** @description The part of the link after the `#`. */
             secret: components["schemas"]["LinkSecret"];
             totp?: components["schemas"]["TotpCode"] | null;
@@ -5467,6 +5690,8 @@ export interface components {
         };
         /** @description The caller. */
         Me: {
+            /** @description `true` for a person who signs in by mailed link and has never chosen a password. Otherwise it is missing. */
+            by_link_only?: boolean;
             customer?: components["schemas"]["CustomerId"] | null;
             /** @description The person's e-mail address. */
             email?: string | null;
@@ -5623,6 +5848,18 @@ export interface components {
             /** @description Whether the site may fetch renewals from this cluster. Default: as before, at first `false`. */
             self_renewal?: boolean;
         };
+        /** @description What to buy without an account. */
+        NewGuestPurchase: {
+            code?: components["schemas"]["Handle"] | null;
+            /** @description The plan of an offer that is `for_guests`. */
+            plan_id: components["schemas"]["PlanId"];
+            price?: components["schemas"]["Handle"] | null;
+            /**
+             * Format: int32
+             * @description As for a purchase with an account.
+             */
+            seats?: number | null;
+        };
         /** @description An identity provider to add. */
         NewIdentityProvider: {
             /** @description Whether the provider's tokens are accepted as `jwt_token` when a seat is acquired. */
@@ -5747,11 +5984,14 @@ export interface components {
             trial_days?: number | null;
             /**
              * Format: int32
-             * @description For `one_time`: the days of updates that a purchase or a renewal buys, 1 to 3,650. By default, updates never end.
+             * @description For `one_time`: the days of updates that a purchase or a renewal buys, 1 to 3,650, if the plan has no `updates_days`. By
+             *     default, updates never end.
              */
             updates_days?: number | null;
             /** @description For `one_time`: up to 10 prices of upgrades to this plan, each for a pack of the earlier plan. */
             upgrades?: components["schemas"]["NewUpgradePrice"][];
+            /** @description For `subscription` and `invoice`: whether each price buys the whole plan, with its seats and units, instead of one seat. */
+            whole_plan?: boolean;
         };
         /**
          * Format: password
@@ -5886,6 +6126,12 @@ export interface components {
             units?: {
                 [key: string]: components["schemas"]["PlanUnit"];
             } | null;
+            /**
+             * Format: int32
+             * @description The days of updates of a license that is paid once, free or made by hand. Existing licenses keep their dates.
+             *     `null`, the default, means all updates.
+             */
+            updates_days?: number | null;
         };
         /** @description A new pool. */
         NewPool: {
@@ -5934,13 +6180,15 @@ export interface components {
             accept_terms?: boolean;
             /** @description With an offer of the kind `one_time`, `seats` and `updates` add to `license_id`, and `upgrade` moves it to the plan. The default is `license`. */
             buys?: components["schemas"]["Buys"];
+            code?: components["schemas"]["Handle"] | null;
             customer_id?: components["schemas"]["CustomerId"] | null;
             license_id?: components["schemas"]["LicenseId"] | null;
             plan_id: components["schemas"]["PlanId"];
             price?: components["schemas"]["Handle"] | null;
             /**
              * Format: int32
-             * @description For paid plans. The default is the offer's minimum. With a one-time price, a multiple of the offer's `seats`.
+             * @description For paid plans. The default is the offer's minimum. With a one-time price, a multiple of the offer's `seats`. Not with a
+             *     price for the whole plan.
              */
             seats?: number | null;
         };
@@ -6181,6 +6429,8 @@ export interface components {
             days_until_due?: number | null;
             description?: string | null;
             features: string[];
+            /** @description Whether it can be bought without an account. In test mode, only the vendor's staff can do so. */
+            for_guests: boolean;
             kind: components["schemas"]["OfferKind"];
             /** @description The kind of its licenses. */
             license_kind: components["schemas"]["LicenseKind"];
@@ -6225,6 +6475,8 @@ export interface components {
             updates_days?: number | null;
             /** @description What the owners of other plans pay for this one, for each pack that they have. */
             upgrades: components["schemas"]["UpgradePrice"][];
+            /** @description Whether its recurring prices are for the whole plan, and not for each seat. */
+            whole_plan: boolean;
         };
         /**
          * @description How a plan is sold.
@@ -6530,7 +6782,7 @@ export interface components {
                 pdf_url?: string | null;
                 /**
                  * Format: int64
-                 * @description What went back of a one-time payment, by refunds and lost disputes.
+                 * @description What went back, by refunds and lost disputes.
                  */
                 returned: number;
                 /** @description `open`, `paid`, `uncollectible` or `void`. */
@@ -6700,6 +6952,8 @@ export interface components {
                 days_until_due?: number | null;
                 description?: string | null;
                 features: string[];
+                /** @description Whether it can be bought without an account. In test mode, only the vendor's staff can do so. */
+                for_guests: boolean;
                 kind: components["schemas"]["OfferKind"];
                 /** @description The kind of its licenses. */
                 license_kind: components["schemas"]["LicenseKind"];
@@ -6744,6 +6998,8 @@ export interface components {
                 updates_days?: number | null;
                 /** @description What the owners of other plans pay for this one, for each pack that they have. */
                 upgrades: components["schemas"]["UpgradePrice"][];
+                /** @description Whether its recurring prices are for the whole plan, and not for each seat. */
+                whole_plan: boolean;
             }[];
             /** @description Send this as `cursor` to get the next page. `null` on the last page. */
             next_cursor?: string | null;
@@ -7324,6 +7580,12 @@ export interface components {
              */
             updates_days?: number | null;
         };
+        /** @description The pages of a payment at Stripe. They need no sign-in, so do not store or share them. */
+        PaymentReceipt: {
+            invoice_url?: string | null;
+            /** @description It also shows refunds. `null` if nothing was charged. */
+            receipt_url?: string | null;
+        };
         /**
          * @description What became of a payment. `refunded` and `lost` mean that the vendor keeps nothing, after a refund or a lost dispute.
          * @enum {string}
@@ -7462,6 +7724,41 @@ export interface components {
             link: string;
             /** @description Whether the link is also sent to the person by mail. */
             mailed: boolean;
+        };
+        /** @description What is stored about a customer or a person. After the first page, only `audit_records` has items. */
+        PersonalData: {
+            /** @description Up to 10,000, as in an export of the audit log. */
+            audit_records: unknown[];
+            computers: unknown[];
+            customers: unknown[];
+            licenses: unknown[];
+            mails: unknown[];
+            named_seats: unknown[];
+            /**
+             * Format: int64
+             * @description The value of `after` for the next page; `null` on the last one.
+             */
+            next_after?: number | null;
+            payments: unknown[];
+            /** @description With their logins, and their accounts at identity providers. */
+            people: unknown[];
+            /** @description The values in rules that name them. */
+            rules: unknown[];
+            sessions: unknown[];
+            /** @description The users and projects that hold units, or wait for them. */
+            shares: unknown[];
+            subscriptions: unknown[];
+            webhook_events: unknown[];
+        };
+        /** @description Whose data to export. Send `customer` or `person`. */
+        PersonalDataRequest: {
+            /**
+             * Format: int64
+             * @description The `next_after` of the previous page.
+             */
+            after?: number | null;
+            customer?: components["schemas"]["Handle"] | null;
+            person?: components["schemas"]["Handle"] | null;
         };
         /** @description A plan: an edition of a product. */
         Plan: components["schemas"]["Terms"] & components["schemas"]["ShownSettings"] & {
@@ -7622,6 +7919,12 @@ export interface components {
             units?: {
                 [key: string]: components["schemas"]["PlanUnit"];
             } | null;
+            /**
+             * Format: int32
+             * @description The days of updates of a license that is paid once, free or made by hand. Existing licenses keep their dates.
+             *     `null`, the default, means all updates.
+             */
+            updates_days?: number | null;
         };
         PlanId: string;
         /** @description The plan of a license. */
@@ -7721,6 +8024,8 @@ export interface components {
              * @description The amount per seat and period, in the currency's smallest unit. With `tiers`, it is the amount for one seat.
              */
             unit_amount: number;
+            /** @description `true` if this recurring price is for the whole plan, with its seats and units. Otherwise it is missing. */
+            whole_plan?: boolean;
         };
         /**
          * @description How often a price is charged.
@@ -7886,6 +8191,15 @@ export interface components {
             /** @description Whether the customer also gets a mail. */
             mailed: boolean;
             status: components["schemas"]["PurchaseStatus"];
+        };
+        /** @description Purchases to add to an account. */
+        PurchaseClaim: {
+            /** @description The id of its `account`. */
+            account: components["schemas"]["CustomerId"];
+            /** @description The ids of `purchases` in the link's preview. */
+            purchases: components["schemas"]["CustomerId"][];
+            /** @description The part of the link after the `#`. */
+            secret: components["schemas"]["LinkSecret"];
         };
         /**
          * @description The buyer has yet to pay, the payment is on its way, the license exists, or the purchase was given up or its payment has failed.
@@ -8678,11 +8992,38 @@ export interface components {
             offline_start: boolean;
             /** @description The kind of its seats. */
             seat: components["schemas"]["SeatKind"];
+            /**
+             * Format: int32
+             * @description The days of updates of a new license without a subscription; `null` for all updates.
+             */
+            updates_days?: number | null;
+        };
+        /** @description Who gets links. */
+        SignInLinkChange: {
+            /** @description Whether the reader of a customer's address becomes its admin, if staff have made or imported it and it never had people. */
+            all_customers: boolean;
         };
         /** @description Whether the sign-in with a link is on. */
         SignInLinkOptions: {
+            /** @description Whether a link also opens customers without people that staff have made or imported. */
+            all_customers: boolean;
             /** @description Whether customers' people can ask for a link. This needs an SMTP server. */
             by_mail: boolean;
+        };
+        /** @description What a link does. */
+        SignInLinkPreview: {
+            account: components["schemas"]["LinkCustomer"];
+            email: string;
+            /** @description The name of a team that has added the address without a confirmation. Signing in leaves it, and needs `leave_team`. */
+            leaves_team?: string | null;
+            /** @description The addresses of up to ten admins of the account, apart from this one. They would manage added purchases. */
+            other_admins: string[];
+            /** @description Further purchases with this address that have no account. Anybody may have made them. */
+            purchases: components["schemas"]["LinkCustomer"][];
+            /** @description The page to open next. */
+            return_to: string;
+            /** @description `false` if the person signs in with an identity provider. The link can then only add purchases. */
+            signs_in: boolean;
         };
         /** @description The public data of a provider, for the sign-in page. */
         SignInProvider: {
@@ -8991,6 +9332,10 @@ export interface components {
              * @description How long a session lasts without a heartbeat.
              */
             ttl_seconds: number;
+        };
+        /** @description Licenses that were bought in Stripe's test mode. */
+        TestLicenses: {
+            licenses: components["schemas"]["LicenseId"][];
         };
         /** @description A test mail. */
         TestMail: {
@@ -9615,6 +9960,15 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
+        /** @description `CONFLICT`, `ALREADY_EXISTS`, `REQUEST_TOO_LATE` */
+        "CONFLICT-ALREADY_EXISTS-REQUEST_TOO_LATE": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
         /** @description `CONFLICT`, `REQUEST_ID_REUSED`, `REQUEST_TOO_LATE` */
         "CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE": {
             headers: {
@@ -9626,6 +9980,15 @@ export interface components {
         };
         /** @description `CONFLICT`, `REQUEST_TOO_LATE` */
         "CONFLICT-REQUEST_TOO_LATE": {
+            headers: {
+                [name: string]: unknown;
+            };
+            content: {
+                "application/problem+json": components["schemas"]["Problem"];
+            };
+        };
+        /** @description `CONFLICT`, `STRIPE_REFUSED` */
+        "CONFLICT-STRIPE_REFUSED": {
             headers: {
                 [name: string]: unknown;
             };
@@ -10388,6 +10751,37 @@ export interface operations {
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
+    get_payment_receipt: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The payment's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The links. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PaymentReceipt"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            409: components["responses"]["CONFLICT-STRIPE_REFUSED"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED-STRIPE_UNAVAILABLE"];
+        };
+    };
     open_billing_portal: {
         parameters: {
             query?: never;
@@ -10809,6 +11203,66 @@ export interface operations {
             429: components["responses"]["RATE_LIMITED"];
             500: components["responses"]["INTERNAL"];
             503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    list_test_licenses: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The licenses. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TestLicenses"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
+        };
+    };
+    revoke_test_licenses: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The revoked licenses. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TestLicenses"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
@@ -16169,6 +16623,123 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    erase_personal_data: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ErasureRequest"];
+            };
+        };
+        responses: {
+            /** @description What was erased. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ErasureReport"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    export_personal_data: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PersonalDataRequest"];
+            };
+        };
+        responses: {
+            /** @description A page of the data. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PersonalData"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    preview_erasure: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ErasureRequest"];
+            };
+        };
+        responses: {
+            /** @description What would be erased. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ErasureReport"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     list_plans: {
         parameters: {
             query?: {
@@ -17060,6 +17631,112 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    start_guest_purchase: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewGuestPurchase"];
+            };
+        };
+        responses: {
+            /** @description The purchase. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GuestPurchase"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    complete_guest_purchase: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The purchase's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The purchase. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GuestPurchase"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    start_test_purchase: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NewGuestPurchase"];
+            };
+        };
+        responses: {
+            /** @description The purchase. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GuestPurchase"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE-STRIPE_REFUSED"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED-STRIPE_UNAVAILABLE"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     finish_sign_in: {
         parameters: {
             query?: never;
@@ -17104,6 +17781,46 @@ export interface operations {
             503: components["responses"]["NO_LEADER-OVERLOADED-NODE_SEALED"];
         };
     };
+    set_sign_in_link: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
+                "If-Match"?: string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SignInLinkChange"];
+            };
+        };
+        responses: {
+            /** @description Whether links are sent. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignInLinkOptions"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     start_sign_in_link: {
         parameters: {
             query?: never;
@@ -17129,6 +17846,38 @@ export interface operations {
             400: components["responses"]["INVALID_REQUEST"];
             403: components["responses"]["FORBIDDEN"];
             408: components["responses"]["INVALID_REQUEST"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    claim_purchases: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PurchaseClaim"];
+            };
+        };
+        responses: {
+            /** @description The purchases belong to the account. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT"];
+            410: components["responses"]["INVITATION_INVALID"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
             429: components["responses"]["RATE_LIMITED"];
@@ -17163,7 +17912,7 @@ export interface operations {
             401: components["responses"]["SIGN_IN_REFUSED-TOTP_REQUIRED"];
             403: components["responses"]["FORBIDDEN"];
             408: components["responses"]["INVALID_REQUEST"];
-            409: components["responses"]["REQUEST_TOO_LATE"];
+            409: components["responses"]["CONFLICT-ALREADY_EXISTS-REQUEST_TOO_LATE"];
             410: components["responses"]["INVITATION_INVALID"];
             413: components["responses"]["INVALID_REQUEST"];
             415: components["responses"]["INVALID_REQUEST"];
@@ -17192,7 +17941,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["SignUp"];
+                    "application/json": components["schemas"]["SignInLinkPreview"];
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];

@@ -15,6 +15,8 @@ export interface Account {
   customer?: string;
   /** Whether two-factor authentication is on. */
   totp?: boolean;
+  /** Whether the person signs in by mailed link and has never chosen a password. */
+  by_link_only?: boolean;
 }
 
 export type Role = 'owner' | 'operator' | 'support' | 'auditor' | 'member-admin' | 'member';
@@ -61,6 +63,7 @@ export function usePermissions() {
     support: is('owner', 'operator', 'support', 'member-admin'),
     /** Extend the trial of one computer. */
     extendTrials: is('owner', 'operator', 'support'),
+    exportData: is('owner', 'operator', 'support'),
     /** Named and borrowed seats. */
     assign: is('owner', 'operator', 'member-admin'),
     /** Change, cancel and pay subscriptions. */

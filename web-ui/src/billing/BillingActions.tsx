@@ -61,10 +61,10 @@ export function BillingActions({
         {isBuyer && <OneTimeActions license={license} sold={sold} />}
         {may.pay && sold.can_change && (
           <Button variant="default" onClick={() => open(`seats:${id}`)}>
-            Change seats or plan
+            {subscription?.price?.whole_plan ? 'Change plan' : 'Change seats or plan'}
           </Button>
         )}
-        {isBuyer && subscription && <StripePortalButton>Card and address</StripePortalButton>}
+        {isBuyer && subscription && <StripePortalButton license={id}>Card and address</StripePortalButton>}
         {may.support && sold.can_show_key && !hidesKey && (
           <Button variant="default" onClick={() => open(`show:${id}`)}>
             Show key
@@ -79,7 +79,7 @@ export function BillingActions({
       {action.error && <ErrorMessage error={action.error} />}
       {isBuyer && action.variables === 'pay' && action.error?.code === 'STRIPE_REFUSED' && (
         <div>
-          <StripePortalButton>Change the card</StripePortalButton>
+          <StripePortalButton license={id}>Change the card</StripePortalButton>
         </div>
       )}
       {dialog === `show:${id}` && <ShowKeyDialog license={license} onClose={close} />}

@@ -26,8 +26,9 @@ interface Props {
 function choicesOf(offers: Offer[], { license, subscription: { price: current, by_invoice } }: Props) {
   const choice = (plan: string, price: Price, offer?: Offer) => ({
     value: price.id,
-    label: `${plan}: ${priceText(price)} for ${price.tiers ? 'a single seat' : 'each seat'}`,
+    label: `${plan}: ${priceText(price)} for ${price.whole_plan ? 'the whole plan' : price.tiers ? 'a single seat' : 'each seat'}`,
     offer,
+    price,
   });
   const fits = (price: Price) => price.currency === current?.currency && price.id !== current.id;
   const others = offers
@@ -43,13 +44,17 @@ export function ChangeForm(props: Props) {
   const choices = choicesOf(useQuery(billing.offers).data?.items ?? [], props);
   const [values, setValues] = useDraftValue({ seats: subscription.seats, price: subscription.price?.id });
   const [settled] = useDebouncedValue(values, 300);
-  const chosen = choices.find(({ value }) => value === values.price)?.offer;
+  const { offer: chosen, price } = choices.find(({ value }) => value === values.price) ?? {};
+  const isWhole = price?.whole_plan === true;
   // The vendor may have approved more seats than the offer has.
   const approved = chosen?.plan_id === subscription.plan_id ? subscription.seats : 0;
   const [seats_min, seats_max] = chosen ? [chosen.seats_min, Math.max(chosen.seats_max, approved)] : [1, 999_999];
-  const isValid = values.seats >= seats_min && values.seats <= seats_max;
-  const change = { seats: values.seats, price: values.price === subscription.price?.id ? undefined : values.price };
-  const isChange = isValid && (change.seats !== subscription.seats || change.price !== undefined);
+  const isValid = isWhole || (values.seats >= seats_min && values.seats <= seats_max);
+  const change = {
+    seats: isWhole ? undefined : values.seats,
+    price: values.price === subscription.price?.id ? undefined : values.price,
+  };
+  const isChange = isValid && ((!isWhole && change.seats !== subscription.seats) || change.price !== undefined);
   const preview = useQuery({ ...billing.preview(license.id, change), enabled: isChange && settled === values });
   const shown = isChange ? preview.data : undefined;
   const save = useSave({
@@ -61,7 +66,7 @@ export function ChangeForm(props: Props) {
   const onError = ({ isTemporary }: Problem) => isTemporary || preview.refetch();
   return (
     <FormDialog
-      title="Change seats or plan"
+      title={subscription.price?.whole_plan ? 'Change plan' : 'Change seats or plan'}
       submit={shown?.amount_due ? `Confirm and pay ${money(shown.amount_due, shown.currency)}` : 'Confirm change'}
       busy={save.isPending}
       waits={!shown}
@@ -70,16 +75,18 @@ export function ChangeForm(props: Props) {
       onSubmit={() => shown && save.mutate({ ...change, proration_date: shown.proration_date }, { onError })}
       onClose={onClose}
     >
-      <NumberInput
-        label="Seats"
-        description={`Now ${subscription.seats}, with ${license.seats.in_use} in use.`}
-        allowDecimal={false}
-        allowNegative={false}
-        error={!isValid && `Enter ${seats_min} to ${quantity(seats_max, 'seat')}.`}
-        value={values.seats || ''}
-        onChange={(seats) => setValues({ ...values, seats: Number(seats) })}
-        data-autofocus
-      />
+      {!isWhole && (
+        <NumberInput
+          label="Seats"
+          description={`Now ${subscription.price?.whole_plan ? 'those of the plan' : subscription.seats}, with ${license.seats.in_use} in use.`}
+          allowDecimal={false}
+          allowNegative={false}
+          error={!isValid && `Enter ${seats_min} to ${quantity(seats_max, 'seat')}.`}
+          value={values.seats || ''}
+          onChange={(seats) => setValues({ ...values, seats: Number(seats) })}
+          data-autofocus
+        />
+      )}
       <NativeSelect
         label="Plan"
         data={choices.map(({ value, label }) => ({ value, label }))}
@@ -115,12 +122,12 @@ function Cost({ preview }: { preview: Preview }) {
         The change applies at once. Renewals cost {money(preview.recurring_amount, currency)} {perPeriod(preview.price)}
         , before taxes and discounts.
       </Text>
-      <Losses {...preview.losses} seats={preview.seats} />
+      <Losses {...preview.losses} />
     </>
   );
 }
 
-function Losses(losses: Preview['losses'] & { seats: number }) {
+function Losses(losses: Preview['losses']) {
   const { seats, seats_in_use, seats_over, holders, assigned_over, entitlements } = losses;
   if (seats_over + assigned_over + entitlements.length === 0) return null;
   return (

@@ -24,8 +24,14 @@ const INITIAL = {
 const positive = (amount: unknown) => (Number(amount) > 0 ? null : 'Enter an amount.');
 
 /** With `once`, the price is paid once; it is then the label of the amount. */
-export function NewPrice(props: { plan: string; name?: string; once?: string; onDone: (price: Price) => void }) {
-  const { plan, name = 'New price', once, onDone } = props;
+export function NewPrice(props: {
+  plan: string;
+  name?: string;
+  once?: string;
+  isWhole?: boolean;
+  onDone: (price: Price) => void;
+}) {
+  const { plan, name = 'New price', once, isWhole, onDone } = props;
   const settings = useQuery(billing.settings).data;
   const [isOpen, setOpen] = useState(false);
   const form = useForm({
@@ -93,7 +99,7 @@ export function NewPrice(props: { plan: string; name?: string; once?: string; on
       }}
     >
       <SimpleGrid cols={{ base: 2, xs: once ? 2 : 3 }} style={{ alignItems: 'end' }}>
-        {money(once ?? 'Amount for one seat', 'amount')}
+        {money(once ?? (isWhole ? 'Amount for the plan' : 'Amount for one seat'), 'amount')}
         <TextInput label="Currency" maxLength={3} {...form.getInputProps('currency')} />
         {!once && (
           <NativeSelect
@@ -126,7 +132,7 @@ export function NewPrice(props: { plan: string; name?: string; once?: string; on
         <Button loading={create.isPending} onClick={submit}>
           Create price at Stripe
         </Button>
-        {!once && (
+        {!once && !isWhole && (
           <Button variant="default" onClick={() => form.insertListItem('volume', { from_seats: '', amount: '' })}>
             Add a volume discount
           </Button>

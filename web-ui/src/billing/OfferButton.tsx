@@ -27,7 +27,7 @@ export function OfferButton({ plan, onClick }: { plan: Plan; onClick: () => void
       {price && (
         <div className="dim small">
           {priceText(price)}
-          {offer.kind !== 'one_time' && ` for each ${seatNoun(plan)}`}
+          {offer.kind !== 'one_time' && !offer.whole_plan && ` for each ${seatNoun(plan)}`}
         </div>
       )}
     </div>

@@ -10,6 +10,7 @@ import { api } from '../api/client';
 import { queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
+import { includedText } from '../format/kinds';
 import { isOnce, isPaid, priceText } from '../format/price';
 import { seatCount, seatNoun } from '../format/seats';
 import { Disclosure } from '../forms/Disclosure';
@@ -27,6 +28,7 @@ const SEATS_ON_CREDIT = 10;
 const toValues = (offer: Offer) => ({
   kind: offer.kind,
   prices: offer.prices.map(({ id }) => id),
+  whole_plan: offer.whole_plan,
   updates_days: (offer.kind === 'one_time' ? (offer.updates_days ?? '') : 365) as number | '',
   renewal_prices: offer.renewal_prices.map(({ id }) => id),
   // The ids of the prices, by the earlier plan.
@@ -54,6 +56,7 @@ const toBody = ({ kind, prices, ...values }: Values) => ({
   ...(kind === 'one_time' &&
     values.updates_days !== '' && { updates_days: values.updates_days, renewal_prices: values.renewal_prices }),
   ...(kind === 'one_time' && upgradesOf(values).length > 0 && { upgrades: upgradesOf(values) }),
+  ...(isPaid({ kind }) && kind !== 'one_time' && values.whole_plan && { whole_plan: true }),
   ...(kind === 'trial' && { trial_days: Number(values.trial_days) }),
   ...(kind === 'invoice' && { days_until_due: Number(values.days_until_due) }),
   description: values.description.trim() || undefined,
@@ -87,7 +90,10 @@ function Form({ offer, onClose }: { offer: Offer; onClose: () => void }) {
   const isOneTime = kind === 'one_time';
   const pack = seatCount(offer.seats, seatNoun(offer));
   const [showsUpgrades, setShowsUpgrades] = useState(offer.upgrades?.length > 0);
-  const earlier = (useQuery(queries.allPlans).data?.items ?? []).filter(
+  const isWhole = !isOneTime && form.values.whole_plan;
+  const plans = useQuery(queries.allPlans).data?.items ?? [];
+  const daysOfPlan = plans.find(({ id }) => id === offer.plan_id)?.updates_days;
+  const earlier = plans.filter(
     ({ id, product, kind }) =>
       product === offer.product_id && kind === offer.license_kind && id !== offer.plan_id && offer.upgrades,
   );
@@ -112,7 +118,7 @@ function Form({ offer, onClose }: { offer: Offer; onClose: () => void }) {
       submit="Save offer"
       busy={save.isPending}
       error={error}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      onSubmit={form.onSubmit((values) => save.mutate({ ...values, updates_days: daysOfPlan ?? values.updates_days }))}
       onClose={onClose}
     >
       <Radio.Group label="How customers get this plan" {...form.getInputProps('kind')} onChange={chooseKind}>
@@ -122,9 +128,16 @@ function Form({ offer, onClose }: { offer: Offer; onClose: () => void }) {
           ))}
         </Stack>
       </Radio.Group>
+      {isPaid(form.values) && !isOneTime && (
+        <Checkbox
+          label="One price for the whole plan"
+          description={`It buys ${includedText(offer.seats, seatNoun(offer), offer.units)}. Otherwise, buyers choose their seats and pay for each.`}
+          {...form.getInputProps('whole_plan', { type: 'checkbox' })}
+        />
+      )}
       {isPaid(form.values) && (
         <Checkbox.Group
-          label={isOneTime ? `Prices of ${pack}` : 'Prices of one seat'}
+          label={isOneTime ? `Prices of ${pack}` : isWhole ? 'Prices of the plan' : 'Prices of one seat'}
           {...form.getInputProps('prices')}
         >
           <Stack gap="xs" my="xs">
@@ -137,16 +150,18 @@ function Form({ offer, onClose }: { offer: Offer; onClose: () => void }) {
           key={`${isOneTime}`}
           plan={offer.plan_id}
           once={isOneTime ? `Amount for ${pack}` : undefined}
+          isWhole={isWhole}
           onDone={({ id }) => form.insertListItem('prices', id)}
         />
       )}
       {isOneTime && (
         <NumberInput
           label="Days of updates"
-          description="Builds released later need a renewal. Leave empty to include all updates."
+          description={`Builds released later need a renewal. ${daysOfPlan ? 'The plan sets this number.' : 'Leave empty to include all updates.'}`}
           allowDecimal={false}
           allowNegative={false}
           {...form.getInputProps('updates_days')}
+          {...(daysOfPlan && { value: daysOfPlan, disabled: true })}
         />
       )}
       {isOneTime && form.values.updates_days !== '' && (
@@ -211,8 +226,8 @@ function Form({ offer, onClose }: { offer: Offer; onClose: () => void }) {
       {kind !== 'not_for_sale' && (
         <>
           <SimpleGrid cols={{ base: 2, xs: 3 }}>
-            {isPaid(form.values) && number('seats_min', 'Minimum seats')}
-            {isPaid(form.values) && number('seats_max', 'Maximum seats')}
+            {isPaid(form.values) && !isWhole && number('seats_min', 'Minimum seats')}
+            {isPaid(form.values) && !isWhole && number('seats_max', 'Maximum seats')}
             {kind === 'trial' && number('trial_days', 'Days of the trial')}
             {kind === 'invoice' && number('days_until_due', 'Days to pay')}
             {number('position', 'Position on the page')}

@@ -1,4 +1,4 @@
-// For the vendor: one-time payments.
+// The columns of one-time payments.
 import { Link } from '@tanstack/react-router';
 import type { Payment } from '../api/billing';
 import { hasSessions } from '../format/kinds';
@@ -8,6 +8,7 @@ import { dateText } from '../format/time';
 import type { Tone } from '../format/tone';
 import { Status } from '../ui/Status';
 import type { Column } from '../ui/Table';
+import { ReceiptButton } from './ReceiptButton';
 import { StripeLink } from './StripeLink';
 
 const STATES: { [state in Payment['state']]: { name: string; tone: Tone } } = {
@@ -30,7 +31,7 @@ function boughtText({ buys, seats, updates_days, kind, plan_name }: Payment): st
   return isUnlimited(seats) ? of : `${of} with ${seatCount(seats, noun)}`;
 }
 
-export const paymentColumns: Column<Payment>[] = [
+const columns = (isForVendor: boolean): Column<Payment>[] => [
   { label: 'Date', cell: ({ paid_at }) => dateText(paid_at) },
   { label: 'For', wrap: true, cell: boughtText },
   {
@@ -38,8 +39,8 @@ export const paymentColumns: Column<Payment>[] = [
     wrap: true,
     cell: ({ state, alert, explanation }) => (
       <div>
-        <Status tone={alert ? 'warn' : STATES[state].tone}>{STATES[state].name}</Status>
-        {alert && <div className="dim small">{explanation}</div>}
+        <Status tone={alert && isForVendor ? 'warn' : STATES[state].tone}>{STATES[state].name}</Status>
+        {alert && isForVendor && <div className="dim small">{explanation}</div>}
       </div>
     ),
   },
@@ -52,10 +53,17 @@ export const paymentColumns: Column<Payment>[] = [
   {
     label: '',
     align: 'right',
-    cell: ({ payment_intent }) =>
-      payment_intent && <StripeLink to={`payments/${payment_intent}`}>Open in Stripe</StripeLink>,
+    cell: ({ id, state, payment_intent }) =>
+      isForVendor
+        ? payment_intent && <StripeLink to={`payments/${payment_intent}`}>Open in Stripe</StripeLink>
+        : state !== 'pending' && state !== 'failed' && <ReceiptButton payment={id} />,
   },
 ];
+
+export const paymentColumns = columns(true);
+
+/** For the payer. */
+export const orderColumns = columns(false);
 
 export const payerColumn: Column<Payment> = {
   label: 'Customer',

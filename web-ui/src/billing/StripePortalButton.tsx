@@ -4,9 +4,10 @@ import { useSave } from '../api/useSave';
 import { ErrorMessage } from '../ui/ErrorMessage';
 
 /** Opens Stripe's customer portal. Its address expires within minutes, so it is requested on the click. */
-export function StripePortalButton({ children }: { children: string }) {
+export function StripePortalButton({ license, children }: { license?: string; children: string }) {
   const portal = useSave({
-    send: (_: undefined, header) => api.POST('/api/v1/billing/portal', { params: { header }, body: {} }),
+    send: (_: undefined, header) =>
+      api.POST('/api/v1/billing/portal', { params: { header }, body: { license_id: license } }),
     onDone: ({ url }) => location.assign(url),
   });
   return (

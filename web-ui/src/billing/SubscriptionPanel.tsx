@@ -11,9 +11,11 @@ import { Callout } from '../ui/Callout';
 import { FactList } from '../ui/FactList';
 import { Panel } from '../ui/PageLayout';
 import { countFact } from '../ui/SeatUsage';
+import { Table } from '../ui/Table';
 import { EndDate } from '../ui/Time';
 import { BillingActions } from './BillingActions';
 import { Invoices } from './Invoices';
+import { orderColumns } from './Payments';
 import { SubscriptionStatus } from './states';
 
 /** `isBrief` is for the page of the license, which shows most facts already. */
@@ -34,7 +36,6 @@ export function SubscriptionPanel(props: { license: License; isBrief?: boolean; 
   const hasActions =
     Boolean(subscription ?? sold.renewal) || sold.can_add_seats || sold.can_buy || sold.upgrades?.length > 0;
   if (!hasActions && !hasInvoices) return null;
-  const changedAt = subscription?.changed_at ?? sold.payments.map(({ id, state }) => id + state).join();
   return (
     <Panel
       title={isBrief ? 'Billing' : `${license.product.name} ${license.plan.name}`}
@@ -58,7 +59,10 @@ export function SubscriptionPanel(props: { license: License; isBrief?: boolean; 
         )}
         <BillingActions license={license} sold={sold} hidesKey={isBrief} />
       </Stack>
-      {changedAt && hasInvoices && <Invoices license={license.id} changedAt={changedAt} />}
+      {subscription && hasInvoices && <Invoices license={license.id} changedAt={subscription.changed_at} />}
+      {isBrief && hasInvoices && sold.payments.length > 0 && (
+        <Table label="Orders" rows={sold.payments} id={({ id }) => id} columns={orderColumns} />
+      )}
     </Panel>
   );
 }
@@ -80,8 +84,9 @@ function adviceOn({ state, by_invoice }: Subscription, { status, expires_at }: L
       return `The subscription is paused. ${works}`;
     case 'disputed':
       return `A payment was disputed at your bank. ${works}`;
-    case 'ended':
     case 'refunded':
+      return `The last payment was refunded, so the subscription has ended. ${works}`;
+    case 'ended':
       return `The subscription has ended. ${works}`;
     default:
       return status === 'active' ? undefined : `${works} Ask your vendor for details.`;

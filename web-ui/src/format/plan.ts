@@ -43,6 +43,7 @@ const ABSENT: { [field: string]: string } = {
   offline_for_seconds: 'forever',
   free_after_seconds: 'never',
   moves: '5, or the seats if more',
+  updates_days: 'all updates',
 };
 
 /** The names of a plan's terms. */
@@ -69,6 +70,7 @@ export const TERMS: { [field: string]: string } = {
   moves_period_seconds: 'Moves refill in',
   allow_chosen_fingerprints: 'Containers and chosen fingerprints',
   trial_seconds: 'Trial lasts',
+  updates_days: 'Days of updates',
 };
 
 /** What happens when an app of this plan loses its connection. */
@@ -174,10 +176,12 @@ export function reviewOf(
   all: AllItems<License>,
   isSoldOnce = false,
 ): string[] {
-  const { name, seats, trial_seconds, entitlements, offline_start, ...others } = change;
+  const { name, seats, trial_seconds, entitlements, offline_start, updates_days, ...others } = change;
   const standing = all.items.filter(({ status }) => status !== 'revoked');
   const counted = (count: number) => `${quantity(count, 'license')}${all.complete ? '' : ' or more'}`;
   const effects = name === undefined ? [] : ['Customers see the new name.'];
+  if (updates_days !== undefined)
+    effects.push('New licenses and renewals get this period. Existing licenses keep their dates.');
   if (isSoldOnce && typeof seats === 'number')
     effects.push(`The plan's price then buys ${seatCount(seats, seatNoun(plan))}.`);
   if (standing.length === 0) return [...effects, 'The plan has no licenses yet.'];

@@ -100,14 +100,14 @@ export function periodLabel(offers: Pick<Offer, 'prices'>[], period: string, cur
 export const isPaid = ({ kind }: Pick<Offer, 'kind'>) =>
   kind === 'subscription' || kind === 'invoice' || kind === 'one_time';
 
-type Sizes = Pick<Offer, 'kind' | 'seats' | 'seats_min' | 'seats_max'>;
+type Sizes = Pick<Offer, 'kind' | 'seats' | 'seats_min' | 'seats_max'> & { whole_plan?: boolean };
 
 /** The seats that one unit of a price buys. */
-export const packOf = (offer: Sizes) => (offer.kind === 'one_time' ? Math.max(1, offer.seats) : 1);
+export const packOf = (offer: Sizes) => (offer.kind === 'one_time' || offer.whole_plan ? Math.max(1, offer.seats) : 1);
 
 /** The seats that a buyer gets who asks for `wish`: whole packs, and at least one. */
 export function seatsOf(offer: Sizes, wish = 1): number {
-  if (!isPaid(offer)) return offer.seats;
+  if (!isPaid(offer) || offer.whole_plan) return offer.seats;
   const pack = packOf(offer);
   const packs = Math.min(Math.floor(offer.seats_max / pack), Math.ceil(Math.max(offer.seats_min, wish) / pack));
   return pack * Math.max(1, packs);

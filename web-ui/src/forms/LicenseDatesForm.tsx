@@ -18,7 +18,13 @@ const toValues = ({ late_seconds, updates_until }: License) => ({
 
 export const DATE_FIELDS = { late_seconds: { input: 'late_days' }, updates_until: {} };
 
-export function DateInputs({ form }: { form: { getInputProps: (name: 'late_days' | 'updates_until') => object } }) {
+export function DateInputs({
+  form,
+  daysOfPlan,
+}: {
+  form: { getInputProps: (name: 'late_days' | 'updates_until') => object };
+  daysOfPlan?: number | null;
+}) {
   return (
     <>
       <NumberInput
@@ -32,7 +38,7 @@ export function DateInputs({ form }: { form: { getInputProps: (name: 'late_days'
       />
       <TextInput
         label="Updates until"
-        description="Builds released after this day, in UTC, are refused. Leave empty to allow all."
+        description={`Builds released after this day, in UTC, are refused. Leave empty ${daysOfPlan ? `for the plan's ${daysOfPlan} days` : 'to allow all'}.`}
         type="date"
         {...form.getInputProps('updates_until')}
       />

@@ -139,7 +139,7 @@ export function NewLicenseForm(props: {
               {...form.getInputProps('term_from')}
             />
           </SimpleGrid>
-          <DateInputs form={form} />
+          <DateInputs form={form} daysOfPlan={plan?.updates_days} />
         </>
       )}
     </FormDialog>

@@ -28,7 +28,7 @@ import { useFieldErrors } from './useFieldErrors';
 type Change = Schemas['PlanChange'];
 
 /** Inputs that are always visible. */
-const BASIC = ['name', 'code', 'seats', 'holder', 'entitlements', 'trial_days', 'offline_days'];
+const BASIC = ['name', 'code', 'seats', 'holder', 'entitlements', 'trial_days', 'offline_days', 'updates_days'];
 
 export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => void }) {
   const { plan } = props;
@@ -81,6 +81,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
     name: {},
     code: { message: 'Use 1 to 63 of the characters a-z, 0-9 and hyphen.' },
     seats: {},
+    updates_days: {},
     overage_max: {},
     ttl_seconds: {},
     heartbeat_seconds: {},
@@ -195,6 +196,17 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
           />
         )}
         {isActivated && <OfflineFor form={form} />}
+        {kind !== 'trial' && (
+          <NumberInput
+            label="Updates for"
+            description="For new licenses without a subscription"
+            placeholder="All updates"
+            suffix=" days"
+            allowDecimal={false}
+            allowNegative={false}
+            {...form.getInputProps('updates_days')}
+          />
+        )}
       </SimpleGrid>
       {form.values.is_forever && <ForeverWarning product={props.product.code} />}
       {kind === 'trial' && !plan && (

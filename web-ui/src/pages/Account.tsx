@@ -11,6 +11,7 @@ import { refreshAccount, signedOut, useAccount } from '../auth/login';
 import { hasSessions } from '../format/kinds';
 import { dateTimeText } from '../format/time';
 import { OwnNameForm } from '../forms/OwnNameForm';
+import { LinkRequest } from '../shell/LinkRequest';
 import { useHoldings } from '../shell/usePages';
 import { CopyIcon } from '../ui/CopyIcon';
 import { ErrorMessage } from '../ui/ErrorMessage';
@@ -55,7 +56,11 @@ export function Page() {
               </Group>
             ),
             Role: account.role ? <RoleName role={account.role} /> : '–',
-            Password: (
+            Password: account.by_link_only ? (
+              <LinkRequest path="/api/v1/password-reset" email={account.email ?? ''} label="Choose a password">
+                We are sending you a link that works for one hour. Until then, you sign in with mailed links.
+              </LinkRequest>
+            ) : (
               <Button variant="default" size="compact-xs" onClick={() => open('password')}>
                 Change password
               </Button>
@@ -63,9 +68,13 @@ export function Page() {
             'Two-factor authentication': (
               <Group gap={8}>
                 <Status tone={account.totp ? 'good' : 'warn'}>{account.totp ? 'on' : 'off'}</Status>
-                <Button variant="default" size="compact-xs" onClick={() => open(account.totp ? 'off' : 'on')}>
-                  {account.totp ? 'Turn off' : 'Turn on'}
-                </Button>
+                {account.by_link_only ? (
+                  <span className="dim">needs a password</span>
+                ) : (
+                  <Button variant="default" size="compact-xs" onClick={() => open(account.totp ? 'off' : 'on')}>
+                    {account.totp ? 'Turn off' : 'Turn on'}
+                  </Button>
+                )}
               </Group>
             ),
           }}

@@ -1,4 +1,5 @@
-import { Button } from '@mantine/core';
+import { Button, Menu } from '@mantine/core';
+import { IconDots } from '@tabler/icons-react';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
@@ -13,6 +14,7 @@ import { CustomerForm } from '../forms/CustomerForm';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
 import { NewLicenseForm } from '../forms/NewLicenseForm';
 import { InviteButton } from '../persons/InviteButton';
+import { EraseData, ExportData } from '../persons/PersonalData';
 import { PersonTable } from '../persons/PersonTable';
 import { LiveSeatTable } from '../seats/LiveSeatTable';
 import { CopyIcon, ShortId } from '../ui/CopyIcon';
@@ -44,9 +46,9 @@ export function Page() {
 function Detail({ customer }: { customer: Customer }) {
   const { id } = customer;
   const licenses = useInfiniteQuery({ ...queries.licenses({ customer: id }), refetchInterval: 10_000 });
-  const { dialog, open, close } = useDialog<'edit' | 'license'>();
+  const { dialog, open, close } = useDialog<'edit' | 'license' | 'export' | 'erase'>();
   const [key, setKey] = useState<string | null>(null);
-  const mayChange = usePermissions().sell;
+  const { sell: mayChange, exportData, administer } = usePermissions();
   const listed = licenses.data?.pages.flatMap(({ items }) => items) ?? [];
   return (
     <PageLayout
@@ -62,6 +64,25 @@ function Detail({ customer }: { customer: Customer }) {
               </Button>
               <Button onClick={() => open('license')}>New license</Button>
             </>
+          )}
+          {exportData && (
+            <Menu>
+              <Menu.Target>
+                <Button variant="default" px={8} aria-label="More actions">
+                  <IconDots size={16} />
+                </Button>
+              </Menu.Target>
+              <Menu.Dropdown>
+                <Menu.Item data-autofocus onClick={() => open('export')}>
+                  Export personal data …
+                </Menu.Item>
+                {administer && (
+                  <Menu.Item c="var(--usher-bad)" onClick={() => open('erase')}>
+                    Erase personal data …
+                  </Menu.Item>
+                )}
+              </Menu.Dropdown>
+            </Menu>
           )}
         </>
       }
@@ -119,6 +140,8 @@ function Detail({ customer }: { customer: Customer }) {
       {dialog === 'license' && (
         <NewLicenseForm customer={customer} onClose={close} onDone={({ license_key }) => setKey(license_key)} />
       )}
+      {dialog === 'export' && <ExportData whose={{ customer: id }} name={customer.name} onClose={close} />}
+      {dialog === 'erase' && <EraseData whose={{ customer: id }} name={customer.name} onClose={close} />}
       <LicenseKeyDialog license={key} onClose={() => setKey(null)} />
     </PageLayout>
   );

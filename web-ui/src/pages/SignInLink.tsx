@@ -1,10 +1,11 @@
 // The mailed link for signing in leads here. Only the button uses it, so a mail scanner that opens the page does not.
-import { Button, Stack, Text } from '@mantine/core';
+import { Button, Checkbox, Stack, Text } from '@mantine/core';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Link, useLocation } from '@tanstack/react-router';
 import { type FormEvent, useState } from 'react';
 import { api, body, Problem, type Schemas } from '../api/client';
 import { SERVER_URL } from '../basePath';
+import { dateText } from '../format/time';
 import { OneTimeCode } from '../shell/OneTimeCode';
 import { SignedOutLayout } from '../shell/SignedOutLayout';
 import { Callout } from '../ui/Callout';
@@ -27,7 +28,7 @@ export function Page() {
       {hasEnded(link.error) ? (
         <Ended />
       ) : (
-        <QueryResult query={link}>{({ email }) => <Confirm key={secret} secret={secret} email={email} />}</QueryResult>
+        <QueryResult query={link}>{(link) => <Confirm key={secret} secret={secret} link={link} />}</QueryResult>
       )}
     </SignedOutLayout>
   );
@@ -46,12 +47,22 @@ function Ended() {
   );
 }
 
-function Confirm({ secret, email }: { secret: string; email: string }) {
+type Preview = Schemas['SignInLinkPreview'];
+
+function Confirm({ secret, link }: { secret: string; link: Preview }) {
+  // A server of an earlier release sends only the address and the next page.
+  const { email, signs_in = true, leaves_team, purchases = [] } = link;
   const [code, setCode] = useState('');
-  const finish = useMutation<Schemas['SignUp'], Problem>({
-    mutationFn: () =>
-      body(api.POST('/api/v1/sign-in/link/finish', { body: { secret, totp: code.trim() || undefined } })),
-    onSuccess: ({ return_to }) => location.replace(SERVER_URL + return_to),
+  const [chosen, setChosen] = useState<string[]>([]);
+  const [leaves, setLeaves] = useState(false);
+  const finish = useMutation<unknown, Problem>({
+    mutationFn: async () => {
+      const claim = { secret, purchases: chosen, account: link.account?.id };
+      if (chosen.length > 0) await body(api.POST('/api/v1/sign-in/link/claim', { body: claim }));
+      const login = { secret, totp: code.trim() || undefined, leave_team: leaves || undefined };
+      if (signs_in) await body(api.POST('/api/v1/sign-in/link/finish', { body: login }));
+    },
+    onSuccess: () => location.replace(SERVER_URL + link.return_to),
   });
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -61,16 +72,54 @@ function Confirm({ secret, email }: { secret: string; email: string }) {
   return (
     <Panel>
       <form onSubmit={submit}>
-        <Stack gap="sm">
-          <Text size="sm" style={{ overflowWrap: 'anywhere' }}>
-            You are signing in as <b>{email}</b>.
+        <Stack gap="sm" style={{ overflowWrap: 'anywhere' }}>
+          <Text size="sm">
+            {signs_in ? 'You are signing in as' : 'This link does not replace your usual sign-in as'} <b>{email}</b>.
           </Text>
+          {leaves_team && (
+            <Checkbox
+              label={`Leave the team of ${leaves_team}`}
+              description="It has added your address. An address has one account, so you must leave it to open your own licenses."
+              checked={leaves}
+              onChange={(event) => setLeaves(event.currentTarget.checked)}
+            />
+          )}
+          {purchases.length > 0 && <Purchases link={link} chosen={chosen} onChange={setChosen} />}
           <OneTimeCode error={finish.error} value={code} onChange={setCode} />
-          <Button type="submit" size="sm" variant="filled" loading={finish.isPending || finish.isSuccess}>
-            Sign in
+          <Button
+            type="submit"
+            size="sm"
+            variant="filled"
+            disabled={Boolean(leaves_team) && !leaves}
+            loading={finish.isPending || finish.isSuccess}
+          >
+            {signs_in ? 'Sign in' : 'Continue'}
           </Button>
         </Stack>
       </form>
     </Panel>
+  );
+}
+
+function Purchases({ link, chosen, onChange }: { link: Preview; chosen: string[]; onChange: (ids: string[]) => void }) {
+  const admins = link.other_admins.length > 0 ? ` Its admins then manage them: ${link.other_admins.join(', ')}.` : '';
+  return (
+    <Checkbox.Group
+      label={`Add purchases to the account of ${link.account.name}`}
+      description={`They were made with your address. Choose only those that you know.${admins}`}
+      value={chosen}
+      onChange={onChange}
+    >
+      <Stack gap="xs" my="xs">
+        {link.purchases.map(({ id, name, licenses, created_at }) => (
+          <Checkbox
+            key={id}
+            value={id}
+            label={licenses.join(', ') || 'No license yet'}
+            description={`${name}, ${dateText(created_at)}`}
+          />
+        ))}
+      </Stack>
+    </Checkbox.Group>
   );
 }

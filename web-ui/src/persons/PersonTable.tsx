@@ -16,7 +16,9 @@ import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 import { InvitationLinks } from './InvitationLinks';
 import { PersonActionDialog, type Question } from './PersonActionDialog';
+import { EraseData, ExportData } from './PersonalData';
 
+type Action = Question | 'edit' | 'export' | 'erase';
 type PersonSort = Schemas['PersonSort'];
 type PersonColumn = Column<Person, PersonSort>;
 
@@ -53,7 +55,7 @@ export function PersonTable(props: {
   empty: ReactNode;
 }) {
   const { filter, sorting } = props;
-  const { dialog, open, close } = useDialog<`${Question | 'edit'}:${string}`>();
+  const { dialog, open, close } = useDialog<`${Action}:${string}`>();
   const [link, setLink] = useState<Schemas['PersonWithLink'] | null>(null);
   const query = useInfiniteQuery(queries.persons(filter, { sort: sorting.sort, order: sorting.order }));
   const [ask, id] = dialog?.split(':') ?? [];
@@ -77,7 +79,9 @@ export function PersonTable(props: {
         empty={props.empty}
       />
       {person && ask === 'edit' && <PersonForm person={person} onClose={close} onLink={setLink} />}
-      {person && ask !== 'edit' && (
+      {person && ask === 'export' && <ExportData whose={{ person: person.id }} name={person.name} onClose={close} />}
+      {person && ask === 'erase' && <EraseData whose={{ person: person.id }} name={person.name} onClose={close} />}
+      {person && ask !== 'edit' && ask !== 'export' && ask !== 'erase' && (
         <PersonActionDialog person={person} ask={ask as Question} onClose={close} onLink={setLink} />
       )}
       <InvitationLinks invited={link ? [link] : []} onClose={() => setLink(null)} />
@@ -100,7 +104,8 @@ function State({ person }: { person: Person }) {
   return <Status tone={tone}>{words}</Status>;
 }
 
-function Actions({ person, onAsk }: { person: Person; onAsk: (ask: Question | 'edit') => void }) {
+function Actions({ person, onAsk }: { person: Person; onAsk: (ask: Action) => void }) {
+  const { administer } = usePermissions();
   const isSelf = useAccount()?.id === person.id;
   return (
     <Menu>
@@ -118,6 +123,7 @@ function Actions({ person, onAsk }: { person: Person; onAsk: (ask: Question | 'e
         </Menu.Item>
         {person.totp && !isSelf && <Menu.Item onClick={() => onAsk('totp')}>Turn off two-factor …</Menu.Item>}
         {person.logins > 0 && !isSelf && <Menu.Item onClick={() => onAsk('logins')}>Sign out everywhere …</Menu.Item>}
+        {administer && <Menu.Item onClick={() => onAsk('export')}>Export personal data …</Menu.Item>}
         {!isSelf && (
           <>
             <Menu.Item onClick={() => onAsk(person.disabled ? 'enable' : 'disable')}>
@@ -126,6 +132,11 @@ function Actions({ person, onAsk }: { person: Person; onAsk: (ask: Question | 'e
             <Menu.Item c="var(--usher-bad)" onClick={() => onAsk('remove')}>
               Remove …
             </Menu.Item>
+            {administer && (
+              <Menu.Item c="var(--usher-bad)" onClick={() => onAsk('erase')}>
+                Erase personal data …
+              </Menu.Item>
+            )}
           </>
         )}
       </Menu.Dropdown>

@@ -13,8 +13,11 @@ export function RequireLogin() {
   const { pathname } = useLocation();
   // The previous page stays in its frame until the next one has loaded.
   const shown = useMatches({ select: (matches) => matches.at(-1)?.routeId ?? '' });
+  const isOrderOfGuest = useMatches({
+    select: (matches) => matches.some((match) => match.routeId === '/buy/done' && match.search.guest === true),
+  });
   if (login.state === 'asking') return <Loading />;
-  if (isPublicPage(shown)) return <Outlet />;
+  if (isPublicPage(shown) || isOrderOfGuest) return <Outlet />;
   if (login.state === 'out') {
     return (
       <Suspense fallback={<Loading />}>

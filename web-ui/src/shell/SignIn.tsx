@@ -141,8 +141,8 @@ export function ByPassword() {
         </Button>
         {links.data?.by_mail && (
           <LinkRequest key={email} path="/api/v1/sign-in/link" email={email.trim()} label="Mail me a sign-in link">
-            If <b>{email.trim()}</b> has a customer account with a confirmed address, we are sending it a link that
-            works for 15 minutes. If none arrives, sign in as you did before.
+            If <b>{email.trim()}</b> has bought from us, or has a confirmed account, we are sending it a link that works
+            for 15 minutes. If none arrives, sign in as you did before.
           </LinkRequest>
         )}
       </Stack>

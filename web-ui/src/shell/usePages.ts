@@ -33,12 +33,18 @@ export function usePages(): readonly NavigationItem[] {
   const isAdmin = role === 'member-admin';
   const offers = useQuery({ ...billing.offers, enabled: isAdmin }).data?.items.length;
   const bought = useQuery({ ...billing.allSubscriptions, enabled: isAdmin && offers === 0 }).data?.items.length;
+  const orders = useInfiniteQuery({ ...billing.payments(), enabled: isAdmin }).data?.pages[0]?.items ?? [];
   const { licenses, isKnown, isPrivate } = useHoldings();
+  // A private buyer finds the other orders on the page of their license.
+  const hasOtherOrders = isKnown && orders.some(({ license_id }) => !licenses.some(({ id }) => id === license_id));
   const isTeam = isKnown && !isPrivate;
   const isShown: { [to in NavigationItem['to']]?: boolean } = {
     '/seats': useSellsSessions(),
     '/portal/seats': licenses.some(hasSessions),
-    '/portal/billing': isAdmin && Boolean(offers || bought) && (isTeam || licenses.some(({ billing }) => billing)),
+    '/portal/billing':
+      isAdmin &&
+      (hasOtherOrders ||
+        (Boolean(offers || bought || orders.length) && (isTeam || licenses.some(({ billing }) => billing)))),
     '/portal/team': isTeam,
     '/portal/messages': isTeam,
   };

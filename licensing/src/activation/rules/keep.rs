@@ -152,8 +152,10 @@ impl Ledger {
         if let Some(client) = contact.client {
             // Anybody can start a trial, so its row keeps only the name.
             let detail = |text: &Option<Arc<str>>| text.clone().filter(|_| !is_trial);
+            // A check in the background must not undo an erasure.
+            let is_erased = self.license(row.license).is_some_and(|it| self.is_erased(it.customer));
             row.client = self.share_client(Some(&ClientInfo {
-                hostname: client.hostname.clone(),
+                hostname: client.hostname.clone().filter(|_| !is_erased),
                 app: detail(&client.app),
                 version: detail(&client.version),
                 os: detail(&client.os),

@@ -91,7 +91,8 @@ impl Ledger {
                     .map_or(Ok(()), |terms| after.check_offline_start(terms))
             }
             PlanSetting::OfflineStart(_) => after.check_offline_start(self.terms_after(plan)?),
-            PlanSetting::RefusesChosenFingerprints(_) => Ok(()),
+            PlanSetting::RefusesChosenFingerprints(_) | PlanSetting::UpdatesDays(None) => Ok(()),
+            PlanSetting::UpdatesDays(Some(days)) => validate::count("updates_days", *days, 1..=3_650),
             PlanSetting::UpdatesUntil(_) => Err(not_allowed("only a grant sets the end of updates of a plan")),
         }
     }

@@ -113,6 +113,8 @@ settings! {
     OfflineStart(offline_start: bool) needs OfflineStart;
     /// Whether floating seats are refused to clients whose fingerprint or instance comes from a variable.
     RefusesChosenFingerprints(refuses_chosen_fingerprints: bool) needs MeasuredOnly;
+    /// The days of updates that the server gives a new license unless the request says otherwise.
+    UpdatesDays(updates_days: Option<u32>) needs UpdatePeriods;
 }
 
 settings! {

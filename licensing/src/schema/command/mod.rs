@@ -5,6 +5,7 @@
 mod entry;
 mod record;
 mod shapes;
+mod shown_id;
 mod table;
 
 pub use entry::{Entry, Proposal, Request};
@@ -22,6 +23,7 @@ use crate::catalogue::{
 };
 use crate::cluster::{BeginEpoch, NewNode, Scope};
 use crate::document::WriteDocuments;
+use crate::erasure::Erase;
 use crate::history::SetRetention;
 use crate::id::{
     ActivationNo, ApiTokenId, ClusterId, CustomerId, HolderKey, JoinTokenId, LicenseId, LoginId, NodeId, PersonId,
@@ -379,4 +381,6 @@ pub enum Command {
     EndSessions {
         license: LicenseId,
     },
+    /// Remove personal data from rows and from the history.
+    Erase(Box<Erase>),
 }

@@ -226,6 +226,7 @@ impl Command {
             Self::PutGrant(it) => ("install_grant_with_settings", it.needs(), Grant(it.serial), Allowed, Adds::Needed, Parts),
             Self::PutLoan(it) => ("borrow_seat_with_details", it.needs(), Seat(it.borrow.license), Allowed, Adds::Loan, Effects),
             Self::EndSessions { license } => ("end_sessions", EndsInSteps, License(*license), Allowed, Adds::Nothing, Whole),
+            Self::Erase(_) => ("erase", Erasure, Nothing, Allowed, Adds::Needed, Effects),
         }
     }
 }

@@ -55,6 +55,7 @@ macro_rules! tables {
             42 "license_settings" LicenseSettings since V4: catalogue::SettingsOfLicense(license: LicenseId) in catalogue.settings.licenses;
             43 "closings" Closings since V4: seat::Closing(license: LicenseId, by: Seq) in sessions.closings;
             44 "returned_permits" ReturnedPermits since V4: activation::ReturnedPermits(license: LicenseId) in activations.returned;
+            45 "erasures" Erasures since V4: erasure::Erasure(no: Seq) in erasures;
         }
     };
 }

@@ -1,5 +1,7 @@
 //! Live and ended sessions, and the number of seats in use.
 
+use std::sync::Arc;
+
 use crate::digest::Sum;
 use crate::encoding::encode;
 use crate::footprint::Footprint;
@@ -9,7 +11,7 @@ use crate::row::rows::Rows;
 use crate::row::{LoadError, Table};
 use crate::seat::state::holder::HolderSessions;
 use crate::seat::state::session_index::{Held, Index};
-use crate::seat::{Closing, EndedSession, Session, SessionState, Until};
+use crate::seat::{ClientInfo, Closing, EndedSession, Session, SessionState, Until};
 use crate::time::{At, SessionTime};
 
 impl SessionState<'_> {
@@ -182,6 +184,17 @@ impl Sessions {
             more -= before;
             more.times(beat_unit(no))
         })
+    }
+
+    /// Replaces what the client of a live session has reported. Its license ends at `ends_at`.
+    pub(crate) fn set_client(&mut self, no: SessionNo, client: Option<Arc<ClientInfo>>, ends_at: Option<At>) {
+        if let Some(old) = self.live.get(no).cloned() {
+            self.index.remove_live(&old);
+            let session = Session { client, ..old };
+            self.index.add_live(&session, ends_at);
+            self.touched.push(session.license);
+            self.live.put(session);
+        }
     }
 
     /// Removes a session from the live ones.

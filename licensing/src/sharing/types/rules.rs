@@ -33,7 +33,7 @@ pub struct Rules {
 
 impl Rules {
     /// The values in all rules and groups.
-    pub(crate) fn subjects(&self) -> impl Iterator<Item = &Subject> + Clone {
+    pub fn subjects(&self) -> impl Iterator<Item = &Subject> + Clone {
         let members = self.groups.iter().map(|group| &group.members);
         let lists = self.rules.iter().map(|rule| &rule.subjects).chain(members);
         lists.flatten().flatten()

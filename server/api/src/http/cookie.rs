@@ -27,6 +27,12 @@ impl Cookie {
         same_site: "Lax",
     };
 
+    /// The secret of the browser that began a purchase without an account. It is `Lax`, because the buyer returns from Stripe.
+    pub const PURCHASE: Self = Self {
+        name: "usher_purchase",
+        same_site: "Lax",
+    };
+
     /// Its value in a request.
     pub fn read<'a>(self, api: &Api, headers: &'a HeaderMap) -> Option<&'a str> {
         let (prefix, _) = scope(api);

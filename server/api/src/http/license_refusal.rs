@@ -40,7 +40,13 @@ pub fn worded(
         Rejection::UpdatesEnded {
             updates_until,
             ref renewal_url,
-        } => updates_ended(updates_until, or_portal(renewal_url.as_deref()).as_deref()),
+        } => {
+            // The page of the license opens with the renewal, if that is for sale.
+            let query = (kind != LicenseKind::Trial).then(|| format!("?dialog=updates:{license}"));
+            let renewal = || Some(portal()? + &query.unwrap_or_default());
+            let url = renewal_url.as_deref().map(str::to_owned).or_else(renewal);
+            updates_ended(updates_until, url.as_deref())
+        }
         Rejection::SeatLimitReached {
             limit,
             in_use,

@@ -118,7 +118,7 @@ pub async fn observed<F: Future<Output = Response>>(
     }
     let is_refused_acquire = call == Some("/licenses/acquire") && response.status().is_client_error();
     let id = trace
-        .id(api.lookup(), is_refused_acquire)
+        .id(api, is_refused_acquire)
         .map_or_else(|| api.0.call_ids.next(), |id| id.to_string());
     let mut response = match response.extensions().get::<ApiError>().cloned() {
         Some(error) => {

@@ -76,6 +76,8 @@ impl Default for Limit {
 }
 
 impl Limit {
+    pub const MAX: Self = Self(LIMIT_MAX);
+
     /// The number of items.
     pub fn get(self) -> usize {
         self.0

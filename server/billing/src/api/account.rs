@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, Who};
 use usher_api::http::extract::MaybeJson;
-use usher_api::http::id::{CustomerId, Id};
+use usher_api::http::id::{CustomerId, Id, LicenseId};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
@@ -168,6 +168,8 @@ pub(super) fn buyer(api: &Api, caller: &Caller, named: Option<CustomerId>) -> Re
 pub(crate) struct BillingPortalRequest {
     /// Only for the vendor's staff.
     customer_id: Option<CustomerId>,
+    /// A license with a subscription. One that was bought without an account has its own card.
+    license_id: Option<LicenseId>,
 }
 
 /// A visit to Stripe's customer portal.
@@ -192,7 +194,15 @@ pub(crate) async fn open_billing_portal(
 ) -> Result<Resource<BillingPortal>, ApiError> {
     let customer = buyer(&api, &caller, request.value.customer_id)?;
     let stripe = api.stripe_for_sales(&caller)?;
-    let account = Account::open(&api, &caller, &stripe, customer).await?;
+    let record = |ledger: &Ledger| Record::of_license(ledger, request.value.license_id?.0);
+    let payer = match api
+        .cluster()
+        .ledger(record)
+        .filter(|record| record.customer == Some(customer))
+    {
+        Some(record) if exists(&stripe, &record.payer).await? => record.payer,
+        _ => Account::open(&api, &caller, &stripe, customer).await?.value.payer,
+    };
     note(
         &api,
         &caller,
@@ -201,7 +211,7 @@ pub(crate) async fn open_billing_portal(
         &request.bytes,
     )
     .await?;
-    let form = Form::of("customer", account.value.payer).with("return_url", api.return_url("/portal/billing"));
+    let form = Form::of("customer", payer).with("return_url", api.return_url("/portal/billing"));
     Ok(Resource::plain(
         stripe.post("billing_portal/sessions", form, &api.draw_name()).await?,
     ))

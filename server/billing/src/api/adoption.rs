@@ -14,7 +14,6 @@ use licensing::outcome::Outcome;
 use licensing::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
-use usher_api::http::email_text::Email;
 use usher_api::http::extract::Json;
 use usher_api::http::id::{CustomerId, Id, LicenseId};
 use usher_api::http::page::Page;
@@ -24,14 +23,13 @@ use usher_api::http::text::Handle;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::plans::named;
 use usher_node::documents::{CommitError, Transaction};
-use usher_node::http_client::shortened;
 use usher_notices::mail;
 use utoipa::ToSchema;
 
 use super::prices::{fetch_price, map_price, require_sellable};
 use super::state::BillingApi;
 use crate::key;
-use crate::offer::plan_of;
+use crate::offer::{Mapping, is_whole_plan, plan_of};
 use crate::record::{Record, Sale};
 use crate::settings::Settings;
 use crate::stripe::client::{Form, Stripe, is_id};
@@ -41,9 +39,6 @@ use crate::wanted::{State as SubscriptionState, wanted};
 
 /// Each costs up to ten calls to Stripe.
 const PAGE_SUBSCRIPTIONS: usize = 5;
-
-/// Longer names are cut.
-const NAME_BYTES_MAX: usize = 200;
 
 /// Whose subscriptions to adopt.
 #[derive(Deserialize, ToSchema)]
@@ -145,7 +140,8 @@ pub(crate) async fn adopt_subscriptions(
         return Err(ApiError::field("price", "expected a recurring price"));
     }
     let mut transaction = Transaction::default();
-    map_price(&api, &mut transaction, "price", price, plan)?;
+    let whole_plan = api.cluster().ledger(|ledger| is_whole_plan(ledger, price));
+    map_price(&api, &mut transaction, "price", price, &Mapping { plan, whole_plan })?;
     if *apply {
         transaction.audit("adopt_subscriptions", Some(&plan.to_string()));
         caller.commit(&api, &request.bytes, transaction).await?;
@@ -219,8 +215,8 @@ impl Adopter<'_> {
         let payer: Customer = self.stripe.get("customers", &subscription.customer).await?;
         let mut adoption = Adoption {
             subscription: subscription.id.clone(),
-            name: name_of(&payer),
-            email: payer.email.clone().filter(|email| is_email(email)),
+            name: payer.display_name(),
+            email: payer.email.clone().filter(|_| payer.valid_email().is_some()),
             action: AdoptionAction::NewLicense,
             reason: None,
             customer_id: None,
@@ -298,6 +294,16 @@ impl Adopter<'_> {
         else {
             return Ok(Err("It has an unknown status, or no quantity."));
         };
+        let of_plan = |ledger: &Ledger| {
+            Some(
+                ledger
+                    .plan(self.plan)
+                    .filter(|_| is_whole_plan(ledger, self.price))?
+                    .terms
+                    .seats,
+            )
+        };
+        let seats = self.ledger(of_plan).unwrap_or(seats);
         Ok(match wanted.usable_until.filter(|end| *end > self.ledger(Ledger::at)) {
             _ if wanted.state == SubscriptionState::Refunded => {
                 Err("A payment was refunded or lost in a dispute. With a license, usher would cancel it.")
@@ -370,21 +376,6 @@ impl Adopter<'_> {
             _ => Ok(id),
         }
     }
-}
-
-/// Stripe accepts texts that usher does not.
-fn is_email(text: &str) -> bool {
-    serde_json::from_value::<Email>(text.into()).is_ok()
-}
-
-fn name_of(payer: &Customer) -> String {
-    let names = [&payer.name, &payer.email].into_iter().flatten();
-    let name = names.map(|name| shortened(name.trim())).find(|name| !name.is_empty());
-    let mut name = name.unwrap_or_else(|| payer.id.clone());
-    while name.len() > NAME_BYTES_MAX {
-        name.pop();
-    }
-    name
 }
 
 fn with_record(adoption: Adoption, record: &Record) -> Adoption {

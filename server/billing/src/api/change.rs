@@ -20,7 +20,7 @@ use utoipa::ToSchema;
 
 use super::connection::conflict;
 use super::license::{LicenseBilling, Subscribed, can_change};
-use super::settings::within;
+use super::order::quantity;
 use super::state::BillingApi;
 use crate::offer::{Offer, OfferKind, plan_of};
 use crate::price::Price;
@@ -89,12 +89,7 @@ impl Target {
         if record.plan == Some(plan) {
             offer.seats_max = offer.seats_max.max(record.standing.seats);
         }
-        let seats = within(
-            "seats",
-            seats.unwrap_or(record.standing.seats),
-            offer.seats_min,
-            offer.seats_max,
-        )?;
+        let seats = quantity(&price, seats, record.standing.seats, offer.seats_min..=offer.seats_max)?;
         // Stripe also credits time that was never paid, and the credit would pay for the next period.
         if record.owes() && (seats < record.standing.seats || !record.has_price(&price.id)) {
             return Err(conflict(
@@ -132,6 +127,8 @@ impl Target {
 /// What a change would take away. No session is ended, and no assignment is deleted.
 #[derive(Default, Serialize, ToSchema)]
 pub(crate) struct ChangeLosses {
+    /// The seats that the license would have.
+    seats: u32,
     seats_in_use: u32,
     /// How many more seats are in use than the license would have. None is granted until enough were released.
     seats_over: u32,
@@ -156,16 +153,22 @@ impl ChangeLosses {
                 (_, new) => new.is_none(),
             });
         let seats_in_use = ledger.seats_in_use(id);
-        let seats_over = seats_in_use.saturating_sub(target.seats.saturating_add(new.overage_max));
+        let seats = if target.price.whole_plan {
+            new.seats
+        } else {
+            target.seats
+        };
+        let seats_over = seats_in_use.saturating_sub(seats.saturating_add(new.overage_max));
         let sessions = ledger
             .sessions_of(id, None)
             .take(if seats_over > 0 { ROWS_PER_LOCK } else { 0 });
         let holders: BTreeSet<_> = sessions.filter_map(|session| holder_name(ledger, session)).collect();
         Some(Self {
+            seats,
             seats_in_use,
             seats_over,
             holders: holders.into_iter().take(HOLDERS_SHOWN).map(str::to_owned).collect(),
-            assigned_over: ledger.assigned(id).saturating_sub(target.seats),
+            assigned_over: ledger.assigned(id).saturating_sub(seats),
             entitlements: lost.map(|(name, _)| name.to_string()).collect(),
         })
     }
@@ -252,7 +255,8 @@ pub(crate) async fn preview_subscription_change(
     stripe.complete_lines(&mut invoice).await?;
     if target.price.currency != invoice.currency {
         let converted = stripe.price(&target.price.id, Some(&invoice.currency)).await?;
-        target.price = Price::of(&converted).unwrap_or(target.price);
+        let whole_plan = target.price.whole_plan;
+        target.price = Price::of(&converted).map_or(target.price, |price| Price { whole_plan, ..price });
     }
     let lines = invoice.lines.data.into_iter().map(|line| InvoiceLine {
         description: line.description.unwrap_or_default(),

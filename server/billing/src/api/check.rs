@@ -12,6 +12,7 @@ use usher_api::http::resource::Resource;
 use usher_notices::branding::Links;
 use utoipa::ToSchema;
 
+use super::checkout::Checkout;
 use super::endpoint::Endpoint;
 use super::state::BillingApi;
 use crate::offer::{Offer, OfferKind};
@@ -93,6 +94,14 @@ pub(crate) async fn test_stripe(
             "terms",
             links.terms_url.map(|_| "Buyers can read them.").ok_or(remedy),
         ));
+    }
+    if settings.promotion_codes {
+        let result = stripe
+            .has_any("promotion_codes")
+            .await
+            .map(|_| "Links can have a discount code.");
+        let remedy = |error| format!("Links with a discount code need a key that can read promotion codes. {error}");
+        checks.push(StripeCheck::new("discount codes", result.map_err(remedy)));
     }
     let form = Form::of("name", "usher's test of the connection");
     match stripe.post::<Created>("customers", form, &api.draw_name()).await {
@@ -176,7 +185,8 @@ fn name_of(ledger: &Ledger, offer: &Offer, price: &Price) -> Option<String> {
     let plan = ledger.plan(offer.plan)?;
     let (product, currency) = (ledger.product(plan.product)?, price.currency.to_uppercase());
     let when = match offer.price(&price.id) {
-        None => "for a renewal".to_owned(),
+        None if offer.renewal_prices.contains(price) => "for a renewal".to_owned(),
+        None => "for an upgrade".to_owned(),
         Some(_) if price.is_once() => "once".to_owned(),
         Some(_) => format!("per {}", price.period()),
     };
@@ -190,7 +200,13 @@ async fn try_checkout(
     offer: &Offer,
     price: &Price,
 ) -> Result<&'static str, StripeError> {
-    let form = api.checkout(Form::default(), payer, price, offer.seats_min, "/buy");
+    let page = Checkout {
+        payer: Some(payer),
+        price,
+        quantity: offer.seats_min,
+        back: "/buy",
+    };
+    let form = api.checkout(stripe, Form::default(), page, None).await;
     let page: Created = stripe.post("checkout/sessions", form, &api.draw_name()).await?;
     api.close_page(stripe, &page.id).await?;
     Ok("The payment page opens.")

@@ -1,35 +1,102 @@
 //! Stripe's payment page, as a purchase and the test of the connection open it.
 
 use serde_json::Value;
+use usher_api::http::problem::ApiError;
 
 use super::state::BillingApi;
 use crate::price::Price;
 use crate::settings::Settings;
 use crate::stripe::client::{Form, Stripe, StripeError};
-use crate::stripe::objects::CheckoutSession;
+use crate::stripe::objects::{CheckoutSession, Created};
+
+/// A payment page to open.
+pub(super) struct Checkout<'a> {
+    /// The customer at Stripe. For a guest, Stripe creates one with the payment.
+    pub(super) payer: Option<&'a str>,
+    pub(super) price: &'a Price,
+    pub(super) quantity: u32,
+    /// The path of the page before it.
+    pub(super) back: &'a str,
+}
 
 impl BillingApi {
-    /// Adds the parameters of a payment page to `form`. `back` is the path of the page before it.
-    pub(super) fn checkout(&self, form: Form, payer: &str, price: &Price, quantity: u32, back: &str) -> Form {
+    /// Opens a page with the parameters in `form`, and with the discount of a code.
+    pub(super) async fn open_checkout(
+        &self,
+        stripe: &Stripe,
+        (form, page): (Form, Checkout<'_>),
+        code: Option<&str>,
+        key: &str,
+    ) -> Result<CheckoutSession, ApiError> {
+        let Some(code) = code else {
+            let form = self.checkout(stripe, form, page, None).await;
+            return Ok(stripe.post("checkout/sessions", form, key).await?);
+        };
+        let mut found = Vec::<Created>::new();
+        if self.cluster().ledger(Settings::of).promotion_codes {
+            found = stripe
+                .list("promotion_codes", Form::of("code", code).with("active", true))
+                .await?;
+        }
+        let discount = found
+            .first()
+            .ok_or_else(|| ApiError::field("code", "this discount code is unknown or has ended"))?;
+        let form = self.checkout(stripe, form, page, Some(&discount.id)).await;
+        // If the cause is not the code, the order without it reports that to the vendor.
+        match stripe.reporting(None).post("checkout/sessions", form, key).await {
+            Err(StripeError::Refused(_)) => Err(ApiError::field(
+                "code",
+                "this discount code does not apply to this order",
+            )),
+            other => Ok(other?),
+        }
+    }
+
+    /// Adds the parameters of a payment page to `form`. `discount` is the id of a promotion code.
+    pub(super) async fn checkout(
+        &self,
+        stripe: &Stripe,
+        form: Form,
+        page: Checkout<'_>,
+        discount: Option<&str>,
+    ) -> Form {
+        let Checkout {
+            payer,
+            price,
+            quantity,
+            back,
+        } = page;
         let settings = self.cluster().ledger(Settings::of);
         // Subscriptions always have invoices. As the seller, Stripe issues them itself.
         let needs_invoice = price.is_once() && !settings.managed_payments;
+        let of_guest = if payer.is_none() { "&guest=true" } else { "" };
         let form = form
             .with("mode", if price.is_once() { "payment" } else { "subscription" })
             .maybe("invoice_creation[enabled]", needs_invoice.then_some(true))
-            .with("customer", payer)
+            .maybe("customer", payer)
+            .maybe(
+                "customer_creation",
+                (payer.is_none() && price.is_once()).then_some("always"),
+            )
             .with("line_items[0][price]", &price.id)
             .with("line_items[0][quantity]", quantity)
-            // Otherwise Stripe chooses among the currencies of the price.
-            .with("currency", &price.currency)
+            // Without it, Stripe chooses among the currencies of the price. With it, Adaptive Pricing is off.
+            .maybe(
+                "currency",
+                (!stripe.has_one_currency(&price.id).await).then_some(&price.currency),
+            )
             .with(
                 "success_url",
-                self.return_url("/buy/done?session={CHECKOUT_SESSION_ID}"),
+                self.return_url(&format!("/buy/done?session={{CHECKOUT_SESSION_ID}}{of_guest}")),
             )
             .with("cancel_url", self.return_url(back))
             // Some accounts have it on by default, so it is always sent.
             .with("managed_payments[enabled]", settings.managed_payments)
-            .maybe("allow_promotion_codes", settings.promotion_codes.then_some(true))
+            .maybe("discounts[0][promotion_code]", discount)
+            .maybe(
+                "allow_promotion_codes",
+                (settings.promotion_codes && discount.is_none()).then_some(true),
+            )
             .maybe(
                 "consent_collection[terms_of_service]",
                 settings.require_terms.then_some("required"),
@@ -44,8 +111,8 @@ impl BillingApi {
                 settings.require_address.then_some("required"),
             )
             .with("tax_id_collection[enabled]", true)
-            .with("customer_update[address]", "auto")
-            .with("customer_update[name]", "auto")
+            .maybe("customer_update[address]", payer.map(|_| "auto"))
+            .maybe("customer_update[name]", payer.map(|_| "auto"))
     }
 
     /// Closes a page, if it is still open.

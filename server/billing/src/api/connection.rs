@@ -1,11 +1,13 @@
 //! How handlers reach Stripe: the rate limit, idempotency keys, return addresses and errors.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use licensing::id::{CustomerId, encode_base32};
 use licensing::time::Span;
 use usher_api::BASE;
 use usher_api::auth::caller::Caller;
+use usher_api::auth::lookup_limit::Source;
 use usher_api::auth::rate_limit::Failures;
 use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
@@ -24,6 +26,9 @@ pub(crate) struct CallLimit {
     calls: Failures<CustomerId>,
     /// Unlimited payment attempts would allow testing stolen cards.
     payments: Failures<CustomerId>,
+    pub(super) guest_pages: GuestLimit,
+    /// Separate, so that opening pages keeps no buyer from a key.
+    pub(super) guest_results: GuestLimit,
 }
 
 impl Default for CallLimit {
@@ -32,6 +37,24 @@ impl Default for CallLimit {
         Self {
             calls: Failures::new(120, 60, others),
             payments: Failures::new(10, 1, others),
+            guest_pages: GuestLimit::new(20, 2),
+            guest_results: GuestLimit::new(60, 6),
+        }
+    }
+}
+
+/// The limit of each network, and of all together. The rest of the vendor's quota at Stripe is left to reconciliation.
+#[derive(Debug)]
+pub(super) struct GuestLimit {
+    each: Failures<IpAddr>,
+    all: Failures<()>,
+}
+
+impl GuestLimit {
+    fn new(burst: u32, per_minute: u32) -> Self {
+        Self {
+            each: Failures::by_address(burst, per_minute),
+            all: Failures::new(burst * 10, 120, ()),
         }
     }
 }
@@ -46,12 +69,24 @@ impl BillingApi {
 
     /// The same for what buyers do. A refusal is reported to the vendor.
     pub(super) fn stripe_for_sales(&self, caller: &Caller) -> Result<Stripe, ApiError> {
-        Ok(self.stripe(caller)?.reporting(Some(Refusals {
+        Ok(self.reporting(&self.stripe(caller)?, caller.customer().is_some()))
+    }
+
+    /// The same for a buyer without an account.
+    pub(super) fn stripe_for_guest(&self, limit: &GuestLimit, Source(source): Source) -> Result<Stripe, ApiError> {
+        let (stripe, now) = (self.billing().stripe().ok_or_else(not_connected)?, self.boot_ms());
+        let taken = limit.each.take(source, now).and_then(|()| limit.all.take((), now));
+        taken.inspect_err(|_| self.metrics().rate_limited()).map_err(too_many)?;
+        Ok(self.reporting(&stripe, true))
+    }
+
+    fn reporting(&self, stripe: &Stripe, is_for_buyer: bool) -> Stripe {
+        stripe.reporting(Some(Refusals {
             cluster: self.cluster().clone(),
             entropy: Arc::clone(&self.billing().entropy),
             metrics: Arc::clone(&self.config().metrics),
-            is_for_buyer: caller.customer().is_some(),
-        })))
+            is_for_buyer,
+        }))
     }
 
     pub(super) fn count_payment(&self, caller: &Caller) -> Result<(), ApiError> {
@@ -61,9 +96,7 @@ impl BillingApi {
     fn count_billing_call(&self, limit: &Failures<CustomerId>, caller: &Caller) -> Result<(), ApiError> {
         let now = self.boot_ms();
         let taken = caller.customer().map_or(Ok(()), |customer| limit.take(customer, now));
-        taken.map_err(|wait| {
-            ApiError::new(Code::RateLimited, "Too many billing requests. Wait, and try again.").retry_after(wait)
-        })
+        taken.map_err(too_many)
     }
 
     /// The idempotency key for one step of a call: a repeated call is executed only once at Stripe too.
@@ -83,6 +116,10 @@ impl BillingApi {
     pub(super) fn webhook_url(&self) -> String {
         self.return_url(&format!("{BASE}/billing/webhook"))
     }
+}
+
+fn too_many(wait: Span) -> ApiError {
+    ApiError::new(Code::RateLimited, "Too many billing requests. Wait, and try again.").retry_after(wait)
 }
 
 pub(super) fn conflict(detail: &str) -> ApiError {

@@ -358,7 +358,7 @@ pub(crate) struct Invoice {
     currency: String,
     /// In the currency's smallest unit.
     total: i64,
-    /// What went back of a one-time payment, by refunds and lost disputes.
+    /// What went back, by refunds and lost disputes.
     returned: i64,
     created_at: Timestamp,
     due_at: Option<Timestamp>,
@@ -379,7 +379,14 @@ async fn invoices_of(api: &BillingApi, caller: Caller, text: &str) -> Result<Vec
     if !is_owned {
         let call = Subscribed::of(api, caller, text).await?;
         let invoices = call.stripe.invoices(&call.record.id).await?;
-        return Ok(invoices.into_iter().map(|invoice| (invoice, 0)).collect());
+        let contested = call.stripe.contested(&call.record.payer, &invoices).await?;
+        let returned = |id: &String| contested.get(id).map_or(0, |money| money.refunded + money.lost);
+        let with_returned = |invoice: objects::Invoice| (returned(&invoice.id), invoice);
+        return Ok(invoices
+            .into_iter()
+            .map(with_returned)
+            .map(|(sum, invoice)| (invoice, sum))
+            .collect());
     }
     let mut payers: Vec<_> = paid.iter().filter_map(|payment| payment.payer.as_ref()).collect();
     let mut seen = BTreeSet::new();

@@ -6,27 +6,35 @@ mod adoption;
 mod change;
 mod check;
 mod checkout;
+mod claim;
 mod connection;
 mod credit;
+mod customer_sales;
 mod endpoint;
 mod figures;
+mod guests;
 mod license;
 mod offers;
 mod one_time;
+mod order;
 mod owner;
 mod payments;
 mod prices;
 mod purchase_body;
 mod purchases;
+mod receipt;
 mod search;
 mod settings;
 pub mod state;
 mod subscriptions;
+mod test_licenses;
 mod webhook;
 
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
+pub use self::customer_sales::{running_subscriptions, sales_of};
+pub use self::payments::payment_warning;
 use crate::api::state::BillingApi;
 
 /// The routes of this subject.
@@ -47,6 +55,15 @@ pub fn routes() -> OpenApiRouter<BillingApi> {
         .routes(routes!(webhook::receive_stripe_event))
         .routes(routes!(purchases::start_purchase))
         .routes(routes!(purchases::complete_purchase))
+        .routes(routes!(guests::start_guest_purchase))
+        .routes(routes!(guests::start_test_purchase))
+        .routes(routes!(guests::complete_guest_purchase))
+        .routes(routes!(claim::claim_purchases))
+        .routes(routes!(
+            test_licenses::list_test_licenses,
+            test_licenses::revoke_test_licenses
+        ))
+        .routes(routes!(receipt::get_payment_receipt))
         .routes(routes!(account::open_billing_portal))
         .routes(routes!(subscriptions::list_subscriptions))
         .routes(routes!(payments::list_payments))

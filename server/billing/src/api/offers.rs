@@ -25,11 +25,12 @@ use usher_licenses::catalogue::trial_key;
 use usher_node::documents::{self, Transaction};
 use utoipa::{IntoParams, ToSchema};
 
+use super::guests::is_for_guests;
 use super::owner::can_upgrade;
 use super::prices::{fetch_price, map_price, require_sellable};
 use super::settings::within;
 use super::state::BillingApi;
-use crate::offer::{Offer, OfferKind, SEATS_MAX, Upgrade};
+use crate::offer::{Mapping, Offer, OfferKind, SEATS_MAX, Upgrade};
 use crate::price::Price;
 use crate::queue::Task;
 use crate::settings::Settings;
@@ -43,6 +44,7 @@ const UPDATES_DAYS_MAX: u32 = 3_650;
 /// The conditions on which a plan is sold.
 #[derive(Serialize, ToSchema)]
 #[schema(as = Offer)]
+#[allow(clippy::struct_excessive_bools, reason = "the members are independent")]
 pub(crate) struct OfferView {
     plan_id: PlanId,
     plan_code: String,
@@ -76,6 +78,10 @@ pub(crate) struct OfferView {
     upgrades: Vec<UpgradePrice>,
     /// Whether a purchase needs `accept_terms`. Stripe's payment page asks for that itself.
     requires_terms: bool,
+    /// Whether its recurring prices are for the whole plan, and not for each seat.
+    whole_plan: bool,
+    /// Whether it can be bought without an account. In test mode, only the vendor's staff can do so.
+    for_guests: bool,
     /// Whether it is paid for in Stripe's test mode, in which no money is charged.
     test_mode: bool,
 }
@@ -99,7 +105,7 @@ pub(crate) struct NewUpgradePrice {
 
 impl OfferView {
     pub(super) fn of(api: &Api, ledger: &Ledger, offer: Offer) -> Option<Self> {
-        let plan = ledger.plan(offer.plan)?;
+        let (plan, offer) = (ledger.plan(offer.plan)?, offer.with_plan(ledger));
         let product = ledger.product(plan.product)?;
         let stripe = Settings::of(ledger);
         let units = ledger.unit_terms(plan.id).into_iter().flat_map(|terms| &terms.units);
@@ -112,6 +118,8 @@ impl OfferView {
         });
         Some(Self {
             test_mode: !offer.prices.is_empty() && stripe.api_key.is_some() && !stripe.live,
+            whole_plan: offer.prices.iter().any(|price| price.whole_plan),
+            for_guests: is_for_guests(ledger, &offer),
             plan_id: Id(plan.id),
             plan_code: plan.code.to_string(),
             plan_name: plan.name.to_string(),
@@ -216,7 +224,11 @@ pub(crate) struct NewOffer {
     #[serde(default)]
     #[schema(max_items = 10)]
     prices: Vec<Handle>,
-    /// For `one_time`: the days of updates that a purchase or a renewal buys, 1 to 3,650. By default, updates never end.
+    /// For `subscription` and `invoice`: whether each price buys the whole plan, with its seats and units, instead of one seat.
+    #[serde(default)]
+    whole_plan: bool,
+    /// For `one_time`: the days of updates that a purchase or a renewal buys, 1 to 3,650, if the plan has no `updates_days`. By
+    /// default, updates never end.
     #[schema(minimum = 1, maximum = 3_650)]
     updates_days: Option<u32>,
     /// With `updates_days`: the ids of up to 10 one-time prices for a renewal, each for the seats of the plan.
@@ -252,7 +264,7 @@ pub(crate) struct NewOffer {
 
 impl NewOffer {
     /// The offer without its prices.
-    fn checked(&self, plan: id::PlanId) -> Result<Offer, ApiError> {
+    fn checked(&self, plan: id::PlanId, days_of_plan: Option<u32>) -> Result<Offer, ApiError> {
         let is_paid = matches!(
             self.kind,
             OfferKind::Subscription | OfferKind::Invoice | OfferKind::OneTime
@@ -263,7 +275,13 @@ impl NewOffer {
             );
             return Err(ApiError::field("prices", problem));
         }
-        let has_updates = self.kind == OfferKind::OneTime && self.updates_days.is_some();
+        if self.whole_plan && !matches!(self.kind, OfferKind::Subscription | OfferKind::Invoice) {
+            return Err(ApiError::field(
+                "whole_plan",
+                "only for the kinds subscription and invoice; leave it out",
+            ));
+        }
+        let has_updates = self.kind == OfferKind::OneTime && self.updates_days.or(days_of_plan).is_some();
         if self.renewal_prices.len() > if has_updates { PRICES_MAX } else { 0 } {
             let problem = format!("expected at most {PRICES_MAX} for the kind one_time, and none without updates_days");
             return Err(ApiError::field("renewal_prices", problem));
@@ -301,14 +319,19 @@ impl NewOffer {
             description: self.description.as_deref().map(str::to_owned),
             features: self.features.iter().map(|feature| feature.to_string()).collect(),
             position: self.position.unwrap_or_default(),
-            updates_days: self.checked_updates()?,
+            updates_days: self.checked_updates(days_of_plan)?,
             renewal_prices: Vec::new(),
             upgrades: Vec::new(),
         })
     }
 
-    fn checked_updates(&self) -> Result<Option<u32>, ApiError> {
+    fn checked_updates(&self, of_plan: Option<u32>) -> Result<Option<u32>, ApiError> {
         match self.updates_days {
+            Some(days) if let Some(own) = of_plan.filter(|own| *own != days) => Err(ApiError::field(
+                "updates_days",
+                format!("the plan has {own} days of updates; leave this out, or change the plan"),
+            )),
+            Some(_) if of_plan.is_some() => Ok(None),
             Some(days) if self.kind == OfferKind::OneTime => {
                 within("updates_days", days, 1, UPDATES_DAYS_MAX).map(Some)
             }
@@ -359,7 +382,11 @@ pub(crate) async fn set_offer(
     request: Json<NewOffer>,
 ) -> Result<Resource<OfferView>, ApiError> {
     let plan = named(&api, &text).await?;
-    let mut offer = request.value.checked(plan)?;
+    let days = api.cluster().ledger(|ledger| ledger.plan_settings(plan).updates_days);
+    let (mut offer, whole_plan) = (request.value.checked(plan, days)?, request.value.whole_plan);
+    if whole_plan {
+        api.require(Feature::WholePlans, "whole_plan")?;
+    }
     let is_once = offer.kind == OfferKind::OneTime;
     if is_once {
         api.require(Feature::OneTimePurchases, "kind")?;
@@ -378,7 +405,14 @@ pub(crate) async fn set_offer(
             return Err(ApiError::field(field, "given twice; send it once"));
         }
         let price = checked_price(&api, &caller, &field, id, is_once).await?;
-        map_price(&api, &mut transaction, &field, id, plan)?;
+        if whole_plan && price.tiers.is_some() {
+            return Err(ApiError::field(
+                field,
+                "it depends on the seats; a whole plan needs a fixed price",
+            ));
+        }
+        map_price(&api, &mut transaction, &field, id, &Mapping { plan, whole_plan })?;
+        let price = Price { whole_plan, ..price };
         match renewal {
             Some(_) => offer.renewal_prices.push(price),
             None => offer.prices.push(price),

@@ -7,9 +7,10 @@ use licensing::version::Feature;
 use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
+use usher_licenses::licenses::dates::calendar_days;
 
 use super::connection::conflict;
-use super::owner::{Extensible, calendar_days};
+use super::owner::Extensible;
 use super::purchase_body::NewPurchase;
 use super::purchases::check_kept;
 use crate::offer::Offer;

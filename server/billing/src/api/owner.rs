@@ -1,6 +1,5 @@
 //! What can be bought for a license without a subscription, and for how many packs it is charged.
 
-use jiff::tz::TimeZone;
 use licensing::catalogue::{License, LicenseStatus};
 use licensing::id;
 use licensing::ledger::Ledger;
@@ -10,8 +9,8 @@ use serde::Serialize;
 use usher_api::counting::LicenseKind;
 use usher_api::http::id::{Id, PlanId};
 use usher_api::http::time::Timestamp;
-use usher_api::time_zone;
 use usher_licenses::catalogue::archive::is_archived;
+use usher_licenses::licenses::dates::calendar_days;
 use usher_node::documents;
 use utoipa::ToSchema;
 
@@ -50,16 +49,6 @@ pub(crate) struct PlanUpgrade {
     pub(super) quantity: u32,
     /// The seats that it adds, if the plan has more.
     pub(super) seats: u32,
-}
-
-/// The days of an offer from a time on. An offer of whole years ends on the same date, also across a leap day.
-pub(super) fn calendar_days(from: At, days: u32) -> u32 {
-    let first = time_zone::day(from, &TimeZone::UTC);
-    let by_calendar = || {
-        let years = jiff::Span::new().try_years(days / 365).ok()?;
-        u32::try_from(first.until(first.checked_add(years).ok()?).ok()?.get_days()).ok()
-    };
-    days.is_multiple_of(365).then(by_calendar).flatten().unwrap_or(days)
 }
 
 /// Whether an upgrade can lead from one plan to another.
@@ -195,25 +184,5 @@ impl<'a> Extensible<'a> {
         let mut offers: Vec<_> = documents::all::<Offer>(self.ledger).map(|offer| offer.value).collect();
         offers.sort_by_key(|offer| (offer.position, offer.prices.first().map(|price| price.unit_amount)));
         offers.iter().filter_map(|offer| self.upgrade(offer)).collect()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn whole_years_of_updates_end_on_the_same_date() {
-        let from = |day| usher_api::http::time::day_begins(day).unwrap();
-        let days = [
-            ("2026-12-29", 365),
-            ("2027-12-29", 365),
-            ("2026-12-29", 730),
-            ("2027-12-29", 90),
-        ];
-        assert_eq!(
-            days.map(|(day, days)| calendar_days(from(day), days)),
-            [365, 366, 731, 90]
-        );
     }
 }

@@ -110,14 +110,47 @@ pub(super) fn all(api: &Api) -> impl Iterator<Item = Payment> {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct ByCustomer;
+pub enum PaymentField {
+    Customer,
+    /// Whether it is other than paid, licensed and undisputed.
+    IsUnsettled,
+}
 
 impl Filtered for Payment {
-    type Field = ByCustomer;
+    type Field = PaymentField;
 
-    fn value(&self, _: ByCustomer) -> Option<SortKey> {
-        Some(SortKey::customer(self.order.customer))
+    fn value(&self, field: PaymentField) -> Option<SortKey> {
+        let is_unsettled = match self.state {
+            PaymentState::Paid => self.license.is_none() || self.lost_at.is_some(),
+            PaymentState::Failed => false,
+            PaymentState::Refunded => self.order.buys == Buys::Upgrade,
+            PaymentState::Pending | PaymentState::Disputed | PaymentState::Lost => true,
+        };
+        Some(match field {
+            PaymentField::Customer => SortKey::customer(self.order.customer),
+            PaymentField::IsUnsettled => SortKey::number(u8::from(is_unsettled)),
+        })
     }
+}
+
+/// The line for the cluster's status while a payment has no license, is late, or is disputed.
+pub async fn payment_warning(api: &Api) -> Option<String> {
+    let live = api.cluster().ledger(Settings::of).live;
+    let unsettled = matching::<Payment>(api, &[(PaymentField::IsUnsettled, Some(SortKey::number(1_u8)))], None).await;
+    let mut alerts = unsettled
+        .filter(|payment| payment.live == live)
+        .filter_map(|payment| Some((api.cluster().ledger(|ledger| payment.alert(ledger))?, payment.id)));
+    let (alert, id) = alerts.next()?;
+    let all = if alerts.next().is_some() {
+        "`usher billing payments` shows more such payments."
+    } else {
+        ""
+    };
+    Some(
+        format!("The one-time payment {id} needs attention. {alert} {all}")
+            .trim_end()
+            .to_owned(),
+    )
 }
 
 /// The payments of the present mode, of one customer if that is given.
@@ -127,7 +160,7 @@ async fn payments(
     after: Option<DocumentId>,
 ) -> impl Iterator<Item = Payment> {
     let live = api.cluster().ledger(Settings::of).live;
-    let found = matching::<Payment>(api, &[(ByCustomer, customer.map(SortKey::customer))], after).await;
+    let found = matching::<Payment>(api, &[(PaymentField::Customer, customer.map(SortKey::customer))], after).await;
     found.filter(move |payment| payment.live == live)
 }
 

@@ -57,39 +57,43 @@ pub(super) fn require_sellable(api: &Api, field: &str, plan: id::PlanId) -> Resu
     can_sell.then_some(()).ok_or_else(|| ApiError::field(field, problem))
 }
 
-/// Maps a price to a plan. It can move from another plan only if nothing uses it there.
+/// Maps a price to a plan. What it buys can change only while nothing uses it that way.
 pub(super) fn map_price(
     api: &Api,
     transaction: &mut Transaction,
     field: &str,
     price: &str,
-    plan: id::PlanId,
+    new: &Mapping,
 ) -> Result<(), ApiError> {
     let id = id_of(&[price]);
     let old = api.cluster().ledger(|ledger| documents::get::<Mapping>(ledger, id));
-    match old.as_ref().map(|old| old.value.plan) {
-        Some(old) if old == plan => {}
-        Some(old) if is_used(api, old, price) => {
-            let problem = format!("the plan {old} is offered or subscribed to at this price; create another price");
-            return Err(ApiError::field(field, problem));
+    let problem = match old.as_ref().map(|old| &old.value) {
+        Some(old) if old == new => return Ok(()),
+        Some(Mapping { plan, .. })
+            if *plan != new.plan && (is_offered(api, *plan, price) || is_subscribed(api, price)) =>
+        {
+            format!("the plan {plan} is offered or subscribed to at this price")
+        }
+        Some(old) if is_subscribed(api, price) => {
+            let what = if old.whole_plan { "the whole plan" } else { "each seat" };
+            format!("subscribers pay this price for {what}")
         }
         _ => {
-            transaction.put(id, old.map(|old| old.revision), &Mapping { plan });
+            transaction.put(id, old.map(|old| old.revision), new);
+            return Ok(());
         }
-    }
-    Ok(())
+    };
+    Err(ApiError::field(field, format!("{problem}; create another price")))
 }
 
-fn is_used(api: &Api, plan: id::PlanId, price: &str) -> bool {
-    let mut records = api
-        .cluster()
-        .ledger(documents::all::<Record>)
-        .map(|record| record.value);
-    api.cluster()
-        .ledger(|ledger| Offer::for_owners(ledger, plan))
-        .all_prices()
-        .any(|offered| offered.id == price)
-        || records.any(|record| record.license.is_some() && record.has_price(price))
+fn is_offered(api: &Api, plan: id::PlanId, price: &str) -> bool {
+    let offer = api.cluster().ledger(|ledger| Offer::for_owners(ledger, plan));
+    offer.all_prices().any(|offered| offered.id == price)
+}
+
+fn is_subscribed(api: &Api, price: &str) -> bool {
+    let mut records = api.cluster().ledger(documents::all::<Record>);
+    records.any(|record| record.value.license.is_some() && record.value.has_price(price))
 }
 
 /// A price of the Stripe account.

@@ -27,11 +27,14 @@ pub(crate) struct NewPurchase {
     pub(super) buys: Buys,
     /// The id of one of the offer's prices, renewal prices or upgrade prices. Required if it has several.
     pub(super) price: Option<Handle>,
-    /// For paid plans. The default is the offer's minimum. With a one-time price, a multiple of the offer's `seats`.
+    /// For paid plans. The default is the offer's minimum. With a one-time price, a multiple of the offer's `seats`. Not with a
+    /// price for the whole plan.
     #[schema(minimum = 1, maximum = 999_999)]
     pub(super) seats: Option<u32>,
     /// For paid plans: a license to continue with its key, such as a trial or one whose subscription has ended.
     pub(super) license_id: Option<LicenseId>,
+    /// A promotion code of Stripe. It needs the setting `promotion_codes`.
+    pub(super) code: Option<Handle>,
     /// Only for the vendor's staff.
     pub(super) customer_id: Option<CustomerId>,
     /// Must be `true` if the offer has `requires_terms`.
@@ -52,17 +55,17 @@ pub(crate) enum PurchaseStatus {
 /// A purchase.
 #[derive(Serialize, ToSchema)]
 pub(crate) struct Purchase {
-    status: PurchaseStatus,
+    pub(super) status: PurchaseStatus,
     buys: Buys,
     /// Its id at Stripe; `null` for free plans and trials.
     id: Option<String>,
     /// Stripe's payment page.
-    checkout_url: Option<String>,
-    license_id: Option<LicenseId>,
+    pub(super) checkout_url: Option<String>,
+    pub(super) license_id: Option<LicenseId>,
     /// The license key; `null` if it cannot be shown again.
-    key: Option<String>,
+    pub(super) key: Option<String>,
     /// Whether the customer also gets a mail.
-    mailed: bool,
+    pub(super) mailed: bool,
 }
 
 impl Purchase {

@@ -19,11 +19,12 @@ use usher_node::documents::{Stored, Transaction};
 use usher_people::sign_up;
 
 use super::account::{Account, Order, buyer, member, note, note_step};
+use super::checkout::Checkout;
 use super::connection::conflict;
 use super::license::can_buy;
+use super::order::{choice, chosen_price, quantity};
 use super::prices::require_sellable;
 use super::purchase_body::{NewPurchase, Purchase};
-use super::settings::within;
 use super::state::BillingApi;
 use super::subscriptions::has_subscription;
 use super::{credit, one_time, payments};
@@ -76,6 +77,12 @@ pub(crate) async fn start_purchase(
             }
             require_current(ledger, "plan_id", plan)
         })?;
+    }
+    if buying.request.value.code.is_some() && !matches!(kind, OfferKind::OneTime | OfferKind::Subscription) {
+        return Err(ApiError::field(
+            "code",
+            "only for plans that are paid on Stripe's page; leave it out",
+        ));
     }
     let purchase = match kind {
         OfferKind::NotForSale => {
@@ -218,8 +225,15 @@ impl Buying {
         quantity: u32,
     ) -> Result<Purchase, ApiError> {
         let (api, payer) = (&self.api, &account.value.payer);
+        let request = &self.request.value;
+        let code = request.code.as_deref();
         let back = match self.request.value.buys {
-            Buys::License => format!("/buy?{}", self.choice(price).unwrap_or_default()),
+            Buys::License => {
+                let query = api
+                    .cluster()
+                    .ledger(|ledger| choice(ledger, self.offer.plan, price, request.seats, code));
+                format!("/buy?{}", query.maybe("license", request.license_id).encoded())
+            }
             Buys::Seats | Buys::Updates | Buys::Upgrade => {
                 let license = self.request.value.license_id;
                 license.map_or_else(|| "/portal".to_owned(), |id| format!("/portal/licenses/{id}"))
@@ -228,10 +242,14 @@ impl Buying {
         api.close_pages_in_other_currencies(&stripe, payer, &price.currency)
             .await?;
         let form = metadata.with("client_reference_id", self.customer);
-        let form = api.checkout(form, payer, price, quantity, &back);
-        let session: CheckoutSession = stripe
-            .post("checkout/sessions", form, &api.stripe_key(&self.caller, "checkout"))
-            .await?;
+        let page = Checkout {
+            payer: Some(payer),
+            price,
+            quantity,
+            back: &back,
+        };
+        let key = api.stripe_key(&self.caller, "checkout");
+        let session = api.open_checkout(&stripe, (form, page), code, &key).await?;
         if let Some(Id(license)) = self.request.value.license_id {
             self.replace_page(&stripe, account, license, &session.id).await?;
         }
@@ -252,20 +270,6 @@ impl Buying {
         }
         let order = account.value.order.take();
         self.store(account, order, Transaction::default()).await
-    }
-
-    /// The query with which the buying page shows this purchase again.
-    fn choice(&self, price: &Price) -> Option<String> {
-        let request = &self.request.value;
-        let plan = self.api.cluster().ledger(|ledger| {
-            let plan = ledger.plan(self.offer.plan)?;
-            Some(Form::of("product", &ledger.product(plan.product)?.code).with("plan", &plan.code))
-        })?;
-        let choice = plan
-            .maybe("seats", request.seats)
-            .with("interval", price.period())
-            .with("currency", &price.currency);
-        Some(choice.maybe("license", request.license_id).encoded())
     }
 
     async fn by_invoice(&self) -> Result<Purchase, ApiError> {
@@ -371,12 +375,7 @@ impl Buying {
 
     /// The checked price.
     async fn price<'a>(&self, offered: &'a [Price]) -> Result<&'a Price, ApiError> {
-        let price = match (self.request.value.price.as_deref(), offered) {
-            (Some(id), _) => offered.iter().find(|price| price.id == id),
-            (None, [only]) => Some(only),
-            (None, _) => None,
-        };
-        let price = price.ok_or_else(|| ApiError::field("price", "expected the id of one of this offer's prices"))?;
+        let price = chosen_price(offered, self.request.value.price.as_deref())?;
         let has_other_currency = |record: &Record| {
             !record.is_final() && record.price.as_ref().is_some_and(|own| own.currency != price.currency)
         };
@@ -393,13 +392,11 @@ impl Buying {
         let price = self.price(&offer.prices).await?;
         // The vendor's staff can give more credit than the offer does.
         let is_approved = offer.kind == OfferKind::Invoice && self.caller.customer().is_none();
-        let seats = within(
-            "seats",
-            request.seats.unwrap_or(offer.seats_min),
-            offer.seats_min,
-            if is_approved { SEATS_MAX } else { offer.seats_max },
-        )?;
-        Ok((price, seats))
+        let most = if is_approved { SEATS_MAX } else { offer.seats_max };
+        Ok((
+            price,
+            quantity(price, request.seats, offer.seats_min, offer.seats_min..=most)?,
+        ))
     }
 
     /// What links the subscription to usher, as the parameter `name`.

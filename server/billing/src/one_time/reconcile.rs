@@ -10,6 +10,7 @@ use licensing::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::{self, Mail, Notice};
+use usher_people::sign_up::unopened::present_customer;
 
 use super::order::Buys;
 use super::owned::{self, Origin};
@@ -92,6 +93,7 @@ impl Run {
                 (payment.license, payment.order) = (before.license, before.order.clone());
             }
         }
+        payment.order.customer = present_customer(ledger, payment.order.customer);
         if !ledger.supports(Feature::LaterPurchases) {
             (payment.order.packs, payment.order.builds_on) = (None, None);
         }

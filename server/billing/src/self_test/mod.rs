@@ -1,8 +1,9 @@
-//! Goes through the life of a subscription in a Stripe sandbox, and compares each step with what usher assumes.
+//! Goes through the life of a subscription and of a one-time payment in a Stripe sandbox, and compares each step with what usher assumes.
 //!
 //! It reads Stripe with the code that licenses follow, and needs no cluster. `sandbox` makes and removes the objects;
-//! `steps` has the assumptions.
+//! `steps` and `one_time` have the assumptions.
 
+mod one_time;
 mod sandbox;
 mod steps;
 
@@ -22,10 +23,11 @@ pub enum Step {
     FailedPayment,
     Refund,
     Cancellation,
+    OneTime,
 }
 
 impl Step {
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::SetUp,
         Self::Purchase,
         Self::Renewal,
@@ -33,6 +35,7 @@ impl Step {
         Self::FailedPayment,
         Self::Refund,
         Self::Cancellation,
+        Self::OneTime,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -44,6 +47,7 @@ impl Step {
             Self::FailedPayment => "failed payment",
             Self::Refund => "refund",
             Self::Cancellation => "cancellation",
+            Self::OneTime => "one-time payment",
         }
     }
 }
@@ -112,6 +116,7 @@ impl Sandbox {
             Step::FailedPayment => steps::failed_payment(self, &mut report).await,
             Step::Refund => steps::refund(self, &mut report).await,
             Step::Cancellation => steps::cancellation(self, &mut report).await,
+            Step::OneTime => one_time::run(self, &mut report).await,
         };
         report.finish(result)
     }

@@ -32,7 +32,8 @@ pub struct Sandbox {
     /// The time of the test clock.
     pub(super) now: At,
     clock: String,
-    product: String,
+    pub(super) product: String,
+    pub(super) price_once: String,
     pub(super) price: String,
     pub(super) payer: String,
     pub(super) subscription: String,
@@ -60,6 +61,7 @@ impl Sandbox {
             now,
             clock: String::new(),
             product: String::new(),
+            price_once: String::new(),
             price: String::new(),
             payer: String::new(),
             subscription: String::new(),
@@ -109,7 +111,11 @@ impl Sandbox {
         if !self.clock.is_empty() {
             result = self.stripe.delete(CLOCKS, &self.clock).await;
         }
-        for (collection, id) in [("prices", &self.price), ("products", &self.product)] {
+        for (collection, id) in [
+            ("prices", &self.price),
+            ("prices", &self.price_once),
+            ("products", &self.product),
+        ] {
             if !id.is_empty() {
                 let archived = self
                     .create(&format!("{collection}/{id}"), Form::of("active", false))

@@ -164,6 +164,13 @@ impl Stripe {
         Ok(price)
     }
 
+    /// `false` also if the price cannot be read.
+    pub(crate) async fn has_one_currency(&self, price: &str) -> bool {
+        let (quiet, expand) = (self.reporting(None), Form::of("expand[]", "currency_options"));
+        let price = quiet.get_with::<Price>("prices", price, expand).await;
+        price.is_ok_and(|price| price.currency_options.is_none_or(|all| all.len() <= 1))
+    }
+
     /// The invoices of a subscription, newest first. Each has only its first lines.
     pub(crate) async fn invoices(&self, subscription: &str) -> Result<Vec<Invoice>, StripeError> {
         self.list("invoices", Form::of("subscription", subscription)).await
@@ -266,7 +273,11 @@ impl Stripe {
     }
 
     /// The payments of those `invoices` that have a refund or a dispute. The invoices themselves remain `paid`.
-    async fn contested(&self, customer: &str, invoices: &[Invoice]) -> Result<BTreeMap<String, Payments>, StripeError> {
+    pub(crate) async fn contested(
+        &self,
+        customer: &str,
+        invoices: &[Invoice],
+    ) -> Result<BTreeMap<String, Payments>, StripeError> {
         let mut contested = BTreeMap::<String, Payments>::new();
         for charge in self.list::<Charge>("charges", Form::of("customer", customer)).await? {
             let is_contested = charge.amount_refunded > 0 || charge.disputed;
@@ -288,7 +299,7 @@ impl Stripe {
         Ok(contested)
     }
 
-    async fn outcome(&self, charge: &Charge) -> Result<Payments, StripeError> {
+    pub(crate) async fn outcome(&self, charge: &Charge) -> Result<Payments, StripeError> {
         let mut outcome = Payments {
             paid: charge.amount,
             refunded: charge.amount_refunded,

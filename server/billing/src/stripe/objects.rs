@@ -9,7 +9,9 @@ use licensing::time::At;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
+use usher_api::http::email_text::Email;
 use usher_node::documents::id_of;
+use usher_node::http_client::shortened;
 
 /// The key in a subscription's metadata that names its customer in usher.
 pub const CUSTOMER: &str = "usher_customer";
@@ -21,6 +23,11 @@ pub const LICENSE: &str = "usher_license";
 pub const REPLACES: &str = "usher_replaces";
 /// The person who accepted the vendor's terms, for an order by invoice.
 pub const TERMS_ACCEPTED: &str = "usher_terms_accepted";
+/// For a purchase without an account: the keyed hash of the secret of its browser.
+pub const GUEST: &str = "usher_guest";
+
+/// Longer names are cut.
+const NAME_BYTES_MAX: usize = 200;
 
 pub type Metadata = BTreeMap<String, String>;
 
@@ -275,9 +282,27 @@ pub(crate) struct Customer {
     pub(crate) invoice_settings: Value,
 }
 
+/// Stripe accepts texts that usher does not.
+impl Customer {
+    pub(crate) fn valid_email(&self) -> Option<Email> {
+        serde_json::from_value(self.email.clone()?.into()).ok()
+    }
+
+    pub(crate) fn display_name(&self) -> String {
+        let names = [&self.name, &self.email].into_iter().flatten();
+        let mut names = names.map(|name| shortened(name).trim().to_owned());
+        let mut name = names.find(|name| !name.is_empty()).unwrap_or_else(|| self.id.clone());
+        name.truncate(name.floor_char_boundary(NAME_BYTES_MAX));
+        name.trim_end().to_owned()
+    }
+}
+
 #[derive(Deserialize)]
 pub(crate) struct CheckoutSession {
     pub(crate) id: String,
+    /// What the buyer has entered.
+    #[serde(default)]
+    pub(crate) customer_details: Value,
     pub(crate) url: Option<String>,
     pub(crate) status: String,
     pub(crate) currency: Option<String>,

@@ -247,6 +247,33 @@ pub fn customer_id(ledger: &Ledger, text: &str) -> Option<CustomerId> {
     by_id().or_else(by_reference).map(|customer| customer.id)
 }
 
+/// The customers with a contact address for which `is_wanted` holds, at most 200.
+pub async fn with_address(
+    api: &Api,
+    address: &str,
+    is_wanted: impl Fn(&Ledger, CustomerId) -> bool,
+) -> Result<Vec<CustomerId>, ApiError> {
+    let source = Source::<CustomerSort>::indexed(api, false, &[], Some(address)).await;
+    let matches = |ledger: &Ledger, row: &Row| has_address(row, address) && is_wanted(ledger, row.id);
+    let page = list_by(
+        api,
+        source,
+        Limit::MAX,
+        None,
+        (None, Order::Asc),
+        matches,
+        |_, row: &Row| Some(row.id),
+    );
+    Ok(page.await?.0.items)
+}
+
+pub fn has_address(customer: &Row, address: &str) -> bool {
+    customer
+        .email
+        .as_deref()
+        .is_some_and(|own| own.to_lowercase() == address.to_lowercase())
+}
+
 fn shown(api: &Api, id: CustomerId) -> Result<Resource<Customer>, ApiError> {
     let look = |ledger: &Ledger| ledger.customer(id).map(|customer| Customer::of(ledger, customer));
     let customer = api.cluster().ledger(look);

@@ -51,6 +51,7 @@ impl PlanFields {
             activation,
             units: Some(units).filter(|terms| !terms.units.is_empty()),
             updates_until: before.updates_until,
+            updates_days: self.updates_days.clone().apply(before.updates_days),
             offline_start: self.offline_start.unwrap_or(before.offline_start),
             refuses_chosen_fingerprints: activation.is_none()
                 && self

@@ -42,8 +42,14 @@ const OF_SESSIONS: [&str; 6] = [
     "sessions_per_holder_max",
 ];
 
-/// The settings of activations that a trial does not use.
-const NOT_OF_TRIALS: [&str; 4] = ["free_after_seconds", "moves", "moves_period_seconds", "list_machines"];
+/// The settings that a trial does not use.
+const NOT_OF_TRIALS: [&str; 5] = [
+    "free_after_seconds",
+    "moves",
+    "moves_period_seconds",
+    "list_machines",
+    "updates_days",
+];
 
 /// The members of a request.
 pub(super) struct Given(Map<String, Value>);

@@ -72,6 +72,13 @@ macro_rules! plan_fields {
             holder: Option<Holder> => TERMS, "holder" Syntax::OneOf(HOLDERS),
                 "What a seat is counted for [default: fingerprint]";
 
+            /// The days of updates of a license that is paid once, free or made by hand. Existing licenses keep their dates.
+            /// `null`, the default, means all updates.
+            #[serde(default)]
+            #[schema(value_type = Option<u32>, minimum = 1, maximum = 3_650)]
+            updates_days: Edit<u32> => TERMS, "updates-days" Syntax::CountOr("all"),
+                "The days of updates of a new license without a subscription, or `all` [default: all]";
+
             /// The kind of its seats. It cannot change once the plan has licenses. Default for a new plan: `floating`.
             seat: Option<SeatKind> => ACTIVATIONS, "seat" Syntax::OneOf(SEAT_KINDS),
                 "The kind of seat; it cannot change once the plan has licenses [default: floating]";
@@ -271,6 +278,8 @@ pub struct ShownSettings {
     offline_start: bool,
     /// Whether clients that choose their fingerprint get a seat.
     allow_chosen_fingerprints: bool,
+    /// The days of updates of a new license without a subscription; `null` for all updates.
+    updates_days: Option<u32>,
 }
 
 impl ShownSettings {
@@ -280,6 +289,7 @@ impl ShownSettings {
             seat: settings.activation.map_or(SeatKind::Floating, |_| SeatKind::Activation),
             activation: settings.activation.as_ref().map(ActivationSettings::of),
             offline_start: settings.offline_start,
+            updates_days: settings.updates_days,
             allow_chosen_fingerprints: (settings.activation).map_or(!settings.refuses_chosen_fingerprints, |terms| {
                 terms.allows_chosen_fingerprints
             }),

@@ -62,7 +62,8 @@ impl NewLicenses {
             row.note("Some new licenses have an archived plan");
         }
         let is_exported = row.sheet.columns.is_exported && row.get(Field::Id).is_some();
-        if row.sheet.has(Field::UpdatesUntil) && terms.updates_until.is_none() && !row.sheet.columns.is_exported {
+        let has_period = row.sheet.has(Field::UpdatesUntil) || ledger.plan_settings(plan.id).updates_days.is_some();
+        if has_period && terms.updates_until.is_none() && !row.sheet.columns.is_exported {
             row.note("New licenses without an end of updates get all updates");
         }
         if terms.ends.is_none() && terms.first_use_term.is_none() && !is_exported && ledger.site().is_none() {

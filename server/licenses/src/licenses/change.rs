@@ -62,7 +62,7 @@ pub(crate) struct LicenseChange {
     updates_until: Edit<Timestamp>,
 }
 
-fn edit_end<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Edit<Timestamp>, D::Error> {
+pub(super) fn edit_end<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Edit<Timestamp>, D::Error> {
     Ok(end(deserializer)?.map_or(Edit::Clear, Edit::Set))
 }
 

@@ -1,15 +1,17 @@
 //! The term, the late period and the end of updates of a license, in requests and responses.
 
+use jiff::tz::TimeZone;
 use licensing::catalogue::{CreateLicense, Dates, License, PutLicense, Term};
 use licensing::command::Command;
+use licensing::id::PlanId;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use licensing::version::Feature;
 use licensing::write::Write;
 use serde::{Deserialize, Serialize};
-use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
+use usher_api::{Api, time_zone};
 use utoipa::ToSchema;
 
 use crate::catalogue::license_status::Status;
@@ -121,4 +123,40 @@ pub(super) fn require_dates(api: &Api, dates: Dates) -> Result<(), ApiError> {
         _ => "late_seconds",
     };
     api.require(Feature::LicenseDates, field)
+}
+
+/// A period of updates from a time on, in days. Whole years end on the same date, also across a leap day.
+pub fn calendar_days(from: At, days: u32) -> u32 {
+    let first = time_zone::day(from, &TimeZone::UTC);
+    let by_calendar = || {
+        let years = jiff::Span::new().try_years(days / 365).ok()?;
+        u32::try_from(first.until(first.checked_add(years).ok()?).ok()?.get_days()).ok()
+    };
+    days.is_multiple_of(365).then(by_calendar).flatten().unwrap_or(days)
+}
+
+/// The end of updates that its plan gives a license which starts at this time.
+pub fn updates_of_plan(ledger: &Ledger, plan: PlanId, start: At) -> Option<At> {
+    let days = calendar_days(start, ledger.plan_settings(plan).updates_days?);
+    Some(start.after(Span::from_secs(u64::from(days) * 86_400)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn whole_years_of_updates_end_on_the_same_date() {
+        let from = |day| usher_api::http::time::day_begins(day).unwrap();
+        let days = [
+            ("2026-12-29", 365),
+            ("2027-12-29", 365),
+            ("2026-12-29", 730),
+            ("2027-12-29", 90),
+        ];
+        assert_eq!(
+            days.map(|(day, days)| calendar_days(from(day), days)),
+            [365, 366, 731, 90]
+        );
+    }
 }

@@ -1,5 +1,7 @@
 //! List, create and get licenses. `change` updates them.
 
+use super::change::edit_end;
+use super::dates::updates_of_plan;
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderName};
@@ -17,12 +19,13 @@ use usher_api::http::extract::{InPath, Json, Query, only};
 use usher_api::http::ordering::Ordering;
 use usher_api::http::page::{Limit, Page, contains};
 use usher_api::http::problem::ApiError;
+use usher_api::http::resource::Edit;
 use usher_api::http::resource::Resource;
 use usher_api::http::seat_text::KeyText;
 use usher_api::http::sort_key::{Order, SortKey};
 use usher_api::http::sorted_page::{Source, list_by};
 use usher_api::http::text::{Handle, Reference, Search};
-use usher_api::http::time::{Timestamp, end};
+use usher_api::http::time::Timestamp;
 use usher_api::index::{Index, Rows};
 use usher_api::license_billing::BillingState;
 use usher_api::time_zone::{self, End, Start};
@@ -65,9 +68,11 @@ pub(crate) struct NewLicense {
     /// How long the license can still be used after its end, marked as overdue. Default: 0.
     #[schema(maximum = 31_622_400)]
     late_seconds: Option<u64>,
-    /// Builds that were released later are refused. Default: none is. A date without a time means its last moment in UTC.
-    #[serde(default, deserialize_with = "end")]
-    updates_until: Option<Timestamp>,
+    /// Builds that were released later are refused. Default: the plan's `updates_days` from the start; `null` covers all. A
+    /// date without a time means its last moment in UTC.
+    #[serde(default, deserialize_with = "edit_end")]
+    #[schema(value_type = Option<Timestamp>)]
+    updates_until: Edit<Timestamp>,
     /// Entitlements that override or extend those of the plan.
     #[serde(default)]
     entitlements: EntitlementsBody,
@@ -383,13 +388,16 @@ pub(crate) async fn create_license(
             .ledger(|ledger| require_current(ledger, "plan", terms.plan))?;
     }
     check_field(&new.entitlements.0, &Entitlements::new())?;
+    let zone = api.time_zone();
+    let starts_at = new.starts_at.map(|start| start.at(&zone));
+    let of_plan = |ledger: &Ledger| updates_of_plan(ledger, terms.plan, starts_at.unwrap_or(ledger.at()));
+    let of_plan = api.cluster().ledger(of_plan).filter(|_| !terms.is_trial).map(Timestamp);
     let dates = NewDates {
         term_seconds: new.term_seconds,
         term_from: new.term_from,
         late_seconds: new.late_seconds,
-        updates_until: new.updates_until.map(|Timestamp(at)| at),
+        updates_until: new.updates_until.apply(of_plan).map(|Timestamp(at)| at),
     };
-    let zone = api.time_zone();
     let create = CreateLicense {
         id,
         plan: terms.plan,
@@ -397,7 +405,7 @@ pub(crate) async fn create_license(
         key: api.lookup().license_key(key.reveal()),
         key_hint: key.hint().into(),
         seats: new.seats,
-        starts_at: new.starts_at.map(|start| start.at(&zone)),
+        starts_at,
         expires_at: new.expires_at.map(|end| end.at(&zone)),
         entitlements: (*new.entitlements.0).clone(),
     };

@@ -52,7 +52,7 @@ pub enum Kind {
     SeatAssigned,
     /// A license got another plan for a one-time payment.
     Upgraded,
-    /// A one-time payment was refunded in full.
+    /// A payment was refunded in full.
     Refunded,
 }
 
@@ -153,7 +153,7 @@ impl Kind {
             | Self::Ending
             | Self::UpdatesEnding
             | Self::UpdatesRenewed => &[
-                "vendor", "customer", "product", "plan", "seats", "includes", "counted", "date",
+                "vendor", "customer", "product", "plan", "seats", "date", "includes", "counted",
             ],
             Self::Refunded => &["vendor", "customer", "product", "outcome"],
             Self::Invitation => &["vendor", "customer", "date"],

@@ -10,6 +10,11 @@ use usher_node::documents::{self, Document};
 
 use super::kind::Kind;
 
+/// The default text of the key mail until 0.3.0. A vendor who wrote a subject for it keeps it: from cluster version 4, a subject of
+/// the key mail is stored together with its text.
+const EARLIER_KEY_TEXT: &str = "Your license for {product} is ready.\n\nPlan: {plan}\nSeats: {seats}\n\nAnyone who has the key can use your \
+                                seats, so share it only with your team.";
+
 /// What the vendor has changed about a kind.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Template {
@@ -49,7 +54,13 @@ impl Template {
     }
 
     pub(crate) fn body(&self, kind: Kind) -> &str {
-        self.body.as_deref().unwrap_or(kind.definition().body)
+        let is_of_earlier_release = kind == Kind::Key && self.subject.is_some();
+        let default = if is_of_earlier_release {
+            EARLIER_KEY_TEXT
+        } else {
+            kind.definition().body
+        };
+        self.body.as_deref().unwrap_or(default)
     }
 }
 

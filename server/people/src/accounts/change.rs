@@ -21,6 +21,7 @@ use super::invitations::{Link, version_after};
 use super::person::{as_seen, customer, named, role};
 use super::person_view::{Person, view};
 use super::{reset, team};
+use crate::sign_up::unopened::note_leaving;
 use crate::state::PeopleApi;
 
 const REPLACE_LINK: &str = "replace link";
@@ -90,6 +91,9 @@ pub(crate) async fn change_person(
         content: &request.bytes,
     };
     let is_move = update.role.is_some_and(|new| new.customer() != person.role.customer());
+    if is_move {
+        note_leaving(&api, &person).await?;
+    }
     let link = if reset_access || is_move || reset::has_begun(&steps) {
         reset::run(&steps, &person, update).await?
     } else if outdates_link(&api, &person, &update) || steps.has_run(REPLACE_LINK) {

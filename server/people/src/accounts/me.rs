@@ -27,6 +27,7 @@ use super::api_tokens::Scope;
 use super::secret_text::{Code6, NewPassword, PasswordText, TotpSecret};
 use crate::identity::password::Typed;
 use crate::identity::totp::Secret;
+use crate::sign_up::opening::UNCHOSEN_PASSWORD;
 use crate::state::PeopleApi;
 
 /// The caller.
@@ -51,6 +52,9 @@ pub(crate) struct Me {
     /// Whether the person has a second factor.
     #[serde(skip_serializing_if = "Option::is_none")]
     totp: Option<bool>,
+    /// `true` for a person who signs in by mailed link and has never chosen a password. Otherwise it is missing.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    by_link_only: bool,
 }
 
 /// The kind of caller.
@@ -81,6 +85,7 @@ impl Me {
             customer: customer.map(Id),
             scopes: None,
             totp: Some(person.totp.is_some()),
+            by_link_only: person.password.as_deref() == Some(UNCHOSEN_PASSWORD),
         }
     }
 
@@ -95,6 +100,7 @@ impl Me {
             customer: caller.customer().map(Id),
             scopes: Some(vec![Scope::of(token.scope)]),
             totp: None,
+            by_link_only: false,
         })
     }
 }

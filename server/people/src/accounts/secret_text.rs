@@ -45,7 +45,7 @@ pub(crate) struct Verifier(Zeroizing<String>);
 pub(crate) struct LoginCode(Zeroizing<String>);
 
 /// The secret of a link.
-pub(crate) struct InvitationText(pub(crate) Zeroizing<String>);
+pub struct InvitationText(pub(crate) Zeroizing<String>);
 
 /// This server's client secret at an identity provider.
 pub struct ClientSecretText(pub Zeroizing<String>);

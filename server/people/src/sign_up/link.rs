@@ -140,7 +140,7 @@ pub(super) fn id_of(lookup: &LookupKey, secret: &str) -> DocumentId {
     DocumentId::from_bytes(derive(lookup, "link", secret))
 }
 
-fn derive(lookup: &LookupKey, purpose: &str, secret: &str) -> [u8; 16] {
+pub(super) fn derive(lookup: &LookupKey, purpose: &str, secret: &str) -> [u8; 16] {
     let hash = lookup.derive(purpose, b"sign-up", secret);
     std::array::from_fn(|at| hash[at])
 }

@@ -4,17 +4,20 @@
 //! Only an identity provider or a link that was sent by mail alone proves that.
 //!
 //! Reading order: `confirmed`, `registered`, `link` (what a request sends), `account` (the steps after it), `reset`,
-//! `sign_in_link`, `provider_limit`, `prune`.
+//! `unopened`, `sign_in_link`, `opening`, `provider_limit`, `prune`.
 
 pub(crate) mod account;
 pub mod api;
 pub(crate) mod confirmed;
 pub(crate) mod link;
+pub(crate) mod opening;
+pub mod personal;
 pub(crate) mod provider_limit;
 pub mod prune;
 pub mod registered;
 pub(crate) mod reset;
 pub mod shop;
-pub(crate) mod sign_in_link;
+pub mod sign_in_link;
+pub mod unopened;
 
 pub use confirmed::{confirmed_email, mailbox};

@@ -17,6 +17,9 @@ use super::confirmed::confirmed_email;
 pub(crate) struct Registered {
     /// When the sign-up began.
     pub(super) at: At,
+    /// Whether a payment without an account has made it. This exists since cluster version 4.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_guest: bool,
 }
 
 impl Document for Registered {
@@ -25,8 +28,31 @@ impl Document for Registered {
 
 impl Registered {
     pub(crate) fn mark(transaction: &mut Transaction, customer: CustomerId, at: At) {
-        transaction.put(DocumentId::from_bytes(*customer.as_bytes()), None, &Self { at });
+        transaction.put(
+            DocumentId::from_bytes(*customer.as_bytes()),
+            None,
+            &Self { at, is_guest: false },
+        );
     }
+}
+
+/// The transaction that marks the future customer of a guest; empty if that has happened.
+pub fn mark_guest(ledger: &Ledger, customer: CustomerId) -> Transaction {
+    let mut transaction = Transaction::default();
+    if !is_registered(ledger, customer) {
+        let mark = Registered {
+            at: ledger.at(),
+            is_guest: true,
+        };
+        transaction.put(DocumentId::from_bytes(*customer.as_bytes()), None, &mark);
+    }
+    transaction
+}
+
+/// Whether a payment without an account has made a customer.
+pub fn is_guest(ledger: &Ledger, customer: CustomerId) -> bool {
+    documents::get::<Registered>(ledger, DocumentId::from_bytes(*customer.as_bytes()))
+        .is_some_and(|mark| mark.value.is_guest)
 }
 
 /// Whether a customer has signed up themselves.

@@ -3,20 +3,31 @@
 use std::sync::Arc;
 
 use licensing::document::Collection;
-use licensing::id::PersonId;
+use licensing::id::{CustomerId, PersonId};
 use licensing::ledger::Ledger;
+use licensing::outcome::Rejection;
 use licensing::people::Person;
 use licensing::time::{At, Span};
 use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::lookup_limit::Source;
+use usher_api::http::problem::ApiError;
+use usher_licenses::catalogue::customers::has_address;
 use usher_node::documents::{self, Document, Stored, Transaction};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::message::Message;
 use usher_notices::mail::{Kind, can_send};
 
-use super::confirmed::Confirmed;
-use super::link::{Request, id_of};
+use super::confirmed::{Confirmed, confirmed_email};
+use super::link::{Request, derive, id_of, is_unfinished};
+use super::registered::is_guest;
+use super::unopened::is_unopened;
+use crate::accounts::secret_text::InvitationText;
 use crate::identity::resets::is_newer_than;
+
+/// How many unopened customers one link offers. The next link offers the rest.
+const CUSTOMERS_MAX: usize = 20;
 
 /// The lifetime of a link.
 const LIFE: Span = Span::from_secs(900);
@@ -28,10 +39,13 @@ pub(crate) struct SignInLink {
     pub(crate) email: Arc<str>,
     /// The page to open afterwards.
     pub(crate) return_to: String,
-    /// The person that it signs in.
-    person: PersonId,
-    /// Their version when it was sent.
+    /// The person to whom it was sent, or whom it creates.
+    pub(super) person: PersonId,
+    /// Their version when it was sent; 0 if it creates them.
     version: u32,
+    /// The unopened customers with this address. They are stored since cluster version 4.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    customers: Vec<CustomerId>,
     /// When it was requested.
     sent_at: At,
 }
@@ -45,36 +59,35 @@ impl SignInLink {
         can_send(ledger) && ledger.supports(Feature::SignInLinks)
     }
 
-    /// The link and its mail. The transaction is empty if the address gets none.
-    pub(crate) fn send(ledger: &Ledger, request: &Request<'_>) -> Transaction {
-        let Some(person) = ledger
-            .person_by_email(request.email)
-            .filter(|person| may_use(ledger, person))
-        else {
-            return Transaction::default();
+    /// The link and its mail. The transaction is empty if the address gets none. `customers` are its unopened ones.
+    pub(crate) fn send(ledger: &Ledger, request: &Request<'_>, mut customers: Vec<CustomerId>) -> Transaction {
+        // Anybody can pay with any address, so the vendor's own records come first.
+        customers.sort_by_cached_key(|id| (is_guest(ledger, *id), ledger.customer(*id).map(|row| row.created_at)));
+        customers.truncate(CUSTOMERS_MAX);
+        let new = PersonId::from_bytes(derive(request.lookup, "person", request.secret));
+        let (person, version, customer) = match ledger.person_by_email(request.email) {
+            Some(own) if signs_in(ledger, own) || (is_owner(ledger, own) && !customers.is_empty()) => {
+                (own.id, own.version, own.role.customer())
+            }
+            other if customers.is_empty() || other.is_some_and(|other| !can_lose_address(ledger, other)) => {
+                return Transaction::default();
+            }
+            _ => (new, 0, customers.first().copied()),
         };
         let link = Self {
-            email: Arc::clone(&person.email),
+            email: request.email.into(),
             return_to: request.return_to.to_owned(),
-            person: person.id,
-            version: person.version,
+            person,
+            version,
+            customers,
             sent_at: ledger.at(),
         };
         let message = Message {
-            customer: person.role.customer(),
+            customer,
             date: Some(link.sent_at.after(LIFE)),
             ..Message::new(Kind::SignIn, Some(request.email), "/sign-in-link", ledger.at())
         };
         request.send(ledger, message, &link)
-    }
-
-    /// The link with this secret and its person, unless it has expired or the person has changed.
-    pub(crate) fn find(ledger: &Ledger, lookup: &LookupKey, secret: &str) -> Option<(Stored<Self>, Person)> {
-        let stored = documents::get::<Self>(ledger, id_of(lookup, secret))?;
-        let (link, person) = (&stored.value, ledger.person(stored.value.person)?);
-        let is_same = (person.version, &person.email) == (link.version, &link.email)
-            && !is_newer_than(ledger, person, link.sent_at);
-        (is_same && !link.has_expired(ledger.at()) && may_use(ledger, person)).then(|| (stored, person.clone()))
     }
 
     /// A time in the future remains after the cluster's clock was set back.
@@ -83,12 +96,86 @@ impl SignInLink {
     }
 }
 
+/// What a link does for its holder.
+pub(super) enum Access {
+    SignsIn(Person),
+    /// The person signs in in another way.
+    ClaimsOnly,
+    /// It opens an unopened customer, and takes the address from the person who never confirmed it.
+    Opens(Option<Person>),
+}
+
+/// A valid link: its holder reads the mail of the address.
+pub struct Proof {
+    pub(super) link: Stored<SignInLink>,
+    pub(super) access: Access,
+    /// The customer of the person, or the one that the link opens.
+    pub account: CustomerId,
+    /// The other unopened customers with this address.
+    pub purchases: Vec<CustomerId>,
+}
+
+impl Proof {
+    pub async fn find(api: &Api, source: Source, secret: &InvitationText) -> Result<Self, ApiError> {
+        let found = source.find_standing(api, |ledger| Self::of(ledger, api.lookup(), &secret.0));
+        Ok(found.await?.ok_or(Rejection::InvitationInvalid)?)
+    }
+
+    /// `None` if the link has expired, or its person has changed.
+    fn of(ledger: &Ledger, lookup: &LookupKey, secret: &str) -> Option<Self> {
+        let stored = documents::get::<SignInLink>(ledger, id_of(lookup, secret));
+        let stored = stored.filter(|link| !link.value.has_expired(ledger.at()))?;
+        let link = &stored.value;
+        let is_theirs = |id: &CustomerId| ledger.customer(*id).is_some_and(|row| has_address(row, &link.email));
+        let mut purchases = link
+            .customers
+            .iter()
+            .copied()
+            .filter(|id| is_theirs(id) && is_unopened(ledger, *id));
+        let (access, account) = match ledger.person_by_email(&link.email) {
+            Some(own) if own.id == link.person => {
+                // A link that has created its person has also given them version 2.
+                let is_same = match link.version {
+                    0 => own.version <= 2,
+                    version => own.version == version && !is_newer_than(ledger, own, link.sent_at),
+                };
+                let team = own.role.customer().filter(|_| is_same && is_owner(ledger, own))?;
+                let access = if signs_in(ledger, own) {
+                    Access::SignsIn(own.clone())
+                } else {
+                    Access::ClaimsOnly
+                };
+                (access, team)
+            }
+            other if link.version == 0 && other.is_none_or(|other| can_lose_address(ledger, other)) => {
+                (Access::Opens(other.cloned()), purchases.next()?)
+            }
+            _ => return None,
+        };
+        let purchases = purchases.collect();
+        Some(Self {
+            link: stored,
+            access,
+            account,
+            purchases,
+        })
+    }
+}
+
+/// Whether a member of a team has proven the address, and may use their account.
+fn is_owner(ledger: &Ledger, person: &Person) -> bool {
+    person.role.customer().is_some() && person.disabled_at.is_none() && confirmed_email(ledger, person.id).is_some()
+}
+
+/// A team's admins can add any address to it.
+fn can_lose_address(ledger: &Ledger, person: &Person) -> bool {
+    person.role.customer().is_some() && confirmed_email(ledger, person.id).is_none()
+}
+
 /// A mailbox must not give access to the vendor's console, bypass an identity provider, or lead into a stranger's team.
-/// Without a password, a sign-up is unfinished or the person's access was reset.
-fn may_use(ledger: &Ledger, person: &Person) -> bool {
-    person.role.customer().is_some()
-        && person.disabled_at.is_none()
-        && person.has_password()
+fn signs_in(ledger: &Ledger, person: &Person) -> bool {
+    is_owner(ledger, person)
+        && (person.has_password() || (is_unfinished(ledger, person) && ledger.supports(Feature::Guests)))
         && Confirmed::is(ledger, person.id, &person.email)
         && ledger.identities_of(person.id).next().is_none()
 }
@@ -104,6 +191,7 @@ mod tests {
             return_to: "/".into(),
             person: PersonId::from_bytes([1; 16]),
             version: 1,
+            customers: Vec::new(),
             sent_at: At::from_ms(1_000),
         };
         let expired = [999, 1_000, 900_999, 901_000].map(|ms| link.has_expired(At::from_ms(ms)));

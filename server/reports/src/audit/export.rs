@@ -1,5 +1,8 @@
 //! Signed checkpoints and exports of the audit log.
 
+use std::collections::BTreeSet;
+use std::ops::Range;
+
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::audit::{AuditEvent, AuditLeaf};
@@ -8,7 +11,7 @@ use licensing::merkle::Frontier;
 use licensing::outcome::Outcome;
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
-use storage::checkpoint::StateFile;
+use storage::checkpoint::{Gone, StateFile};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
@@ -117,7 +120,8 @@ pub(super) async fn export_audit(
     if start >= size || size > api.cluster().ledger(Ledger::audit_size) {
         return Err(ApiError::field("size", "give the size of a checkpoint, above `start`"));
     }
-    let (page, next) = read_page(api.cluster().history(), start, size).await?;
+    let erased = |range: &Range<u64>| api.cluster().ledger(|ledger| ledger.erased_records(range));
+    let (page, next) = read_page(api.cluster().history(), start, size, erased).await?;
     Ok(Answer(AuditExportPage {
         lines: page.finish(|claims| api.signer().sign_audit_page(claims)),
         next: (next < size).then_some(next),
@@ -125,7 +129,12 @@ pub(super) async fn export_audit(
 }
 
 /// The page that begins at `start`, and the index after it.
-async fn read_page(history: &StateFile, start: u64, size: u64) -> Result<(Page, u64), ApiError> {
+async fn read_page(
+    history: &StateFile,
+    start: u64,
+    size: u64,
+    erased: impl Fn(&Range<u64>) -> BTreeSet<u64>,
+) -> Result<(Page, u64), ApiError> {
     let range = start..size.min(start + CHUNK as u64);
     // In this order, a record that is deleted between the two reads is found twice and not missed.
     let records = history.audit(range.clone(), CHUNK).await.map_err(ApiError::internal)?;
@@ -136,18 +145,24 @@ async fn read_page(history: &StateFile, start: u64, size: u64) -> Result<(Page, 
     if hashes.iter().any(|gone| gone.first < start || gone.end() > size) {
         return Err(ApiError::new(
             Code::Conflict,
-            "Old records were deleted during the export. Start it again.",
+            "Records were deleted during the export. Start it again.",
         ));
     }
+    let erased = erased(&(start..hashes.last().map_or(start, Gone::end)));
     let (mut records, mut hashes) = (records.iter(), hashes.iter().peekable());
     let (mut page, mut index) = (Page::default(), start);
     while index < range.end {
         if let Some(gone) = hashes.next_if(|gone| gone.first == index) {
-            page.add_deleted(&Deleted {
+            let subtree = Deleted {
                 records: gone.end() - index,
                 index,
                 hash: gone.hash.to_string(),
-            });
+            };
+            if (index..gone.end()).all(|index| erased.contains(&index)) {
+                page.add_erased(subtree);
+            } else {
+                page.add_deleted(&subtree);
+            }
             index = gone.end();
         } else {
             let record = records

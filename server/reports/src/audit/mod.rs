@@ -41,6 +41,11 @@ pub fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(export::export_audit))
 }
 
+/// A record as an export of the audit log shows it.
+pub fn exported(record: &AuditRecord) -> Result<serde_json::Value, ApiError> {
+    serde_json::to_value(Record::decode(record).map_err(ApiError::internal)?).map_err(ApiError::internal)
+}
+
 /// Records of the audit log.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct AuditPage {

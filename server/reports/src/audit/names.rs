@@ -29,7 +29,7 @@ pub(super) fn add(api: &Api, ledger: &Ledger, records: &mut [Record]) {
         record.about_name = about.and_then(|id| name_of(ledger, id));
         record.title =
             (record.refused.as_ref()).map(|(id, rejection)| Cause::of(kind_of(ledger, *id), rejection).title());
-        record.host = record.host.take().or_else(|| extended_computer(ledger, record));
+        record.host = record.host.take().or_else(|| trial_computer(ledger, record));
         for change in &mut record.changes {
             for value in change.before.iter_mut().chain([&mut change.after]) {
                 match change.field.as_str() {
@@ -42,9 +42,10 @@ pub(super) fn add(api: &Api, ledger: &Ledger, records: &mut [Record]) {
     }
 }
 
-/// The name of the computer whose trial a record extends. Its reason begins with the computer's id.
-fn extended_computer(ledger: &Ledger, record: &Record) -> Option<String> {
-    let no = ActivationNo::from_name(record.reason.as_ref()?.split(' ').next()?)?;
+/// The name of the computer whose trial a record starts or extends. Its subject is the computer's id, or its reason begins with it.
+fn trial_computer(ledger: &Ledger, record: &Record) -> Option<String> {
+    let mut texts = [&record.subject, &record.reason].into_iter().flatten();
+    let no = texts.find_map(|text| ActivationNo::from_name(text.split(' ').next()?))?;
     let license = record.license.as_ref().or(record.subject.as_ref())?.parse().ok()?;
     Some(
         ledger

@@ -50,6 +50,15 @@ pub(crate) struct Deleted {
     pub(crate) hash: String,
 }
 
+/// A complete subtree whose records were all erased, because they had personal data.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Erased {
+    #[serde(rename = "erased")]
+    pub(super) records: u64,
+    pub(super) index: u64,
+    pub(super) hash: String,
+}
+
 /// The last line of a page: the signed hash of its other lines.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct PageEnd {
@@ -69,6 +78,10 @@ impl Page {
 
     pub(crate) fn add_deleted(&mut self, deleted: &Deleted) {
         self.0 += &line(deleted);
+    }
+
+    pub(crate) fn add_erased(&mut self, Deleted { records, index, hash }: Deleted) {
+        self.0 += &line(&Erased { records, index, hash });
     }
 
     /// The lines with their signature.

@@ -12,7 +12,7 @@ use sha2::{Digest, Sha256};
 use trust::{AuditHash, AuditPage, ClusterId, IssuerClaims, RootSet, TreeHead, VerifyError, verify_chain_undated};
 use usher_api::Timestamp;
 
-use super::lines::{Deleted, FORMAT, PageEnd, SignedTreeHead, claims_of, line};
+use super::lines::{Deleted, Erased, FORMAT, PageEnd, SignedTreeHead, claims_of, line};
 use crate::audit::record::Record as ExportedRecord;
 
 /// Far longer than any record.
@@ -24,8 +24,10 @@ pub struct Verified {
     /// The cluster that signed it.
     pub cluster: ClusterId,
     pub checkpoint: TreeHead,
-    /// The number of records of which only hashes remain.
+    /// The number of records that were deleted after their retention period. Only their hashes remain.
     pub deleted: u64,
+    /// The same for records whose personal data was erased.
+    pub erased: u64,
     /// The time of the record that follows the last deleted one.
     pub complete_from: Option<Timestamp>,
 }
@@ -121,6 +123,8 @@ struct Verifier {
     /// The earlier checkpoints that were not reached yet, the largest first.
     earlier: Vec<TreeHead>,
     tree: Frontier,
+    /// Whether the last line was a record, and no hash.
+    ends_with_record: bool,
     /// The hash of the lines since the last signature, if there are any.
     page: Option<Sha256>,
 }
@@ -133,11 +137,13 @@ impl Verifier {
                 cluster: certificate.cluster.clone(),
                 checkpoint,
                 deleted: 0,
+                erased: 0,
                 complete_from: None,
             },
             certificate,
             earlier: Vec::new(),
             tree: Frontier::default(),
+            ends_with_record: true,
             page: None,
         })
     }
@@ -163,9 +169,18 @@ impl Verifier {
             return require(self.page.take().map(claims_of) == Some(signed), Fault::Page);
         }
         self.page.get_or_insert_default().update(text);
+        self.ends_with_record = false;
         if text.starts_with(r#"{"deleted":"#) {
-            self.take_deleted(&exactly(text)?)?;
+            let Deleted { records, index, hash } = exactly(text)?;
+            self.take_hash(index, records, &hash)?;
+            self.found.deleted += records;
+            self.found.complete_from = None;
+        } else if text.starts_with(r#"{"erased":"#) {
+            let Erased { records, index, hash } = exactly(text)?;
+            self.take_hash(index, records, &hash)?;
+            self.found.erased += records;
         } else {
+            self.ends_with_record = true;
             self.take_record(text)?;
         }
         // The last record of a checkpoint is never deleted, so no hash of a genuine log skips one.
@@ -190,12 +205,9 @@ impl Verifier {
         self.append(shown.index, 1, TreeHash::leaf(&record.leaf))
     }
 
-    fn take_deleted(&mut self, deleted: &Deleted) -> Result<(), Fault> {
-        let AuditHash(hash) = AuditHash::parse(&deleted.hash).ok_or(Fault::Malformed)?;
-        self.append(deleted.index, deleted.records, TreeHash::from_bytes(hash))?;
-        self.found.deleted += deleted.records;
-        self.found.complete_from = None;
-        Ok(())
+    fn take_hash(&mut self, index: u64, records: u64, hash: &str) -> Result<(), Fault> {
+        let AuditHash(hash) = AuditHash::parse(hash).ok_or(Fault::Malformed)?;
+        self.append(index, records, TreeHash::from_bytes(hash))
     }
 
     fn append(&mut self, index: u64, records: u64, hash: TreeHash) -> Result<(), Fault> {
@@ -211,8 +223,7 @@ impl Verifier {
     }
 
     fn is_at(&self, checkpoint: &TreeHead) -> bool {
-        let ends_with_record = self.found.deleted == 0 || self.found.complete_from.is_some();
-        ends_with_record
+        self.ends_with_record
             && checkpoint.size == self.tree.size()
             && TreeHash::from_bytes(checkpoint.root.0) == self.tree.root()
     }

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::id::LicenseId;
+use licensing::id::{LicenseId, Seq};
 use licensing::time::At;
 use usher_analytics::history::History;
 
@@ -37,6 +37,8 @@ pub(super) struct Key {
     pub(super) versions: (u32, u32),
     /// The start of the stored history.
     pub(super) kept_from: At,
+    /// The last erasure.
+    pub(super) erased: Option<Seq>,
     /// The number of records that this node has yet to copy from others.
     pub(super) audit_missing: u64,
 }

@@ -123,6 +123,7 @@ fn ledger_facts(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) 
                 hour: Hour::of(ledger.at()).get(),
                 versions: (row.version, plan.version),
                 kept_from: ledger.kept_from().sessions,
+                erased: ledger.last_erasure().map(|last| last.no),
                 audit_missing: api.cluster().history().audit_missing(),
             },
             at: ledger.at(),

@@ -13,6 +13,7 @@ use pasted::name;
 use serde::Serialize;
 use storage::checkpoint::StateFile;
 use usher_analytics::history::Held;
+use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
 use usher_api::http::extract::InPath;
@@ -21,7 +22,6 @@ use usher_api::http::license_refusal::worded;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use usher_api::http::time::Timestamp;
-use usher_api::{Api, refused_command};
 use usher_licenses::licenses::recorded_hosts::recorded_hosts;
 use usher_notices::mail::portal_url;
 use utoipa::ToSchema;
@@ -146,8 +146,8 @@ async fn named(api: &Api, file: &StateFile, text: &str) -> Result<Option<Refused
     let records = match (text.parse(), text.parse()) {
         (Ok(RefusalNo(index)), _) => file.audit(index..index.saturating_add(1), 1).await,
         (_, Ok(request)) => {
-            file.audit_of_commands(vec![refused_command(api.lookup(), request)])
-                .await
+            let command = api.cluster().ledger(|ledger| ledger.refused_command(request));
+            file.audit_of_commands(vec![command]).await
         }
         (Err(_), Err(_)) => return Ok(None),
     };

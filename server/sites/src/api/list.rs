@@ -119,6 +119,8 @@ impl Known {
 fn lacking(ledger: &Ledger, granted: &GrantedLicense) -> Vec<String> {
     let license = granted.id.as_str().parse().ok().and_then(|id| ledger.license(id));
     let mut settings = license.map_or_else(Vec::new, |license| ledger.plan_settings(license.plan).to_list());
+    // The grant has the date that follows from it.
+    settings.retain(|setting| !matches!(setting, PlanSetting::UpdatesDays(_)));
     let in_grant = crate::terms::settings(granted).to_list();
     settings.retain(|setting| setting.needs().since() > UNSTATED_VERSION && !in_grant.contains(setting));
     let plan = license.and_then(|license| ledger.plan(license.plan));

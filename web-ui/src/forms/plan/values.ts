@@ -28,6 +28,7 @@ export function toValues(plan?: Plan) {
     /** Null follows the name. */
     code: plan?.code ?? null,
     seats: (plan?.seats ?? PRESETS.floating.seats) as Optional,
+    updates_days: (plan?.updates_days ?? '') as Optional,
     holder: plan?.holder ?? PRESETS.floating.holder,
     overage_max: plan?.overage_max ?? 0,
     ttl_seconds: plan?.ttl_seconds ?? 360,
@@ -93,13 +94,15 @@ const activationTerms = (values: Values) => ({
 export const toTerms = (values: Values) => ({
   name: values.name.trim(),
   seats: Number(values.seats),
+  updates_days: values.updates_days === '' || values.kind === 'trial' ? null : values.updates_days,
   ...(hasActivations(values) ? activationTerms(values) : sessionTerms(values)),
   entitlements: joinBorrowing(values.entitlements, hasActivations(values) ? '' : values.borrow_days),
 });
 
-/** The terms of a new plan. A node of an earlier release would refuse the offline start even if it is off. */
+/** The terms of a new plan. A node of an earlier release would refuse the offline start and the days of updates even if they are off. */
 export function newTerms(values: Values) {
-  const terms = toTerms(values);
+  const all = toTerms(values);
+  const terms = { ...all, updates_days: all.updates_days ?? undefined };
   return 'offline_start' in terms && !terms.offline_start ? { ...terms, offline_start: undefined } : terms;
 }
 

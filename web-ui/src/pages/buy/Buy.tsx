@@ -28,6 +28,7 @@ import { countsText } from '../../format/units';
 import { Callout } from '../../ui/Callout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
 import { Choices } from './Choices';
+import { GuestButton, useBuysAsGuest } from './Guest';
 import { Order } from './Order';
 import { ShopLayout } from './ShopLayout';
 
@@ -64,7 +65,7 @@ export function Page() {
         paid.length > 0 &&
         (paid.some(({ kind }) => kind === 'one_time')
           ? `You can add ${paid.every(countsComputers) ? 'computers' : 'seats'} later. Your license key stays the same.`
-          : 'Change seats or cancel at any time. Your license key stays the same.')
+          : `Change ${paid.every(({ whole_plan }) => whole_plan) ? 'the plan' : 'seats'} or cancel at any time. Your license key stays the same.`)
       }
     >
       {(choice.plan || ofProduct.length === 0) && (
@@ -74,6 +75,11 @@ export function Page() {
       {first.trial_seconds && !choice.license && (
         <Text ta="center" size="sm">
           You can try {first.product_name} for {durationText(first.trial_seconds)} first: start it without a key.
+        </Text>
+      )}
+      {choice.code && (
+        <Text ta="center" size="sm">
+          You see the price with the discount code <b>{choice.code}</b> before you pay.
         </Text>
       )}
       <Choices offers={offers} justify="center" />
@@ -88,6 +94,7 @@ export function Page() {
 
 function Products({ offers, current }: { offers: Offer[]; current: string }) {
   const navigate = useNavigate();
+  const { code } = useSearch({ from: '/buy' });
   const products = new Map(offers.map(({ product_code, product_name }) => [product_code, product_name]));
   if (products.size < 2) return null;
   return (
@@ -98,7 +105,7 @@ function Products({ offers, current }: { offers: Offer[]; current: string }) {
           radius="xl"
           variant={product === current ? 'filled' : 'default'}
           aria-current={product === current}
-          onClick={() => navigate({ to: '/buy', search: { product } })}
+          onClick={() => navigate({ to: '/buy', search: { product, code } })}
         >
           {name}
         </Button>
@@ -110,6 +117,8 @@ function Products({ offers, current }: { offers: Offer[]; current: string }) {
 function Card({ offer, choice }: { offer: Offer; choice: BuyChoice }) {
   const navigate = useNavigate();
   const search = { ...choice, product: offer.product_code, plan: offer.plan_code };
+  const isGuest = useBuysAsGuest(offer);
+  const price = choosePrice(offer.prices, choice);
   return (
     <section className="panel offer" aria-label={offer.plan_name}>
       <div>
@@ -117,9 +126,19 @@ function Card({ offer, choice }: { offer: Offer; choice: BuyChoice }) {
         <p className="dim">{offer.description}</p>
       </div>
       <Cost offer={offer} choice={choice} />
-      <Button size="md" variant={isPaid(offer) ? 'filled' : 'default'} onClick={() => navigate({ to: '/buy', search })}>
-        Choose {offer.plan_name}
-      </Button>
+      {isGuest && price ? (
+        <GuestButton offer={offer} price={price} seats={seatsOf(offer, choice.seats)}>
+          {`Buy ${offer.plan_name}`}
+        </GuestButton>
+      ) : (
+        <Button
+          size="md"
+          variant={isPaid(offer) ? 'filled' : 'default'}
+          onClick={() => navigate({ to: '/buy', search })}
+        >
+          Choose {offer.plan_name}
+        </Button>
+      )}
       <ul className="plain">
         {[...new Set(offer.features)].map((feature) => (
           <li key={feature}>
@@ -160,20 +179,26 @@ function Cost({ offer, choice }: { offer: Offer; choice: BuyChoice }) {
   }
   const saved = saving(offer.prices, price);
   const wish = choice.seats ?? 1;
+  const packs = seats / packOf(offer);
   return (
     <div>
       <div className="offer-price">
-        {seatText(price, seats)} {saved > 0 && <span className="offer-saving">Save {saved}%</span>}
+        {seatText(price, packs)} {saved > 0 && <span className="offer-saving">Save {saved}%</span>}
       </div>
       <p className="dim">
-        per {noun} {perPeriod(price)}
+        {!offer.whole_plan && `per ${noun} `}
+        {perPeriod(price)}
         {offer.kind === 'invoice' && ', by invoice'}
       </p>
-      <p>
-        {priceText(price, seats)} for {seats !== wish && `the ${seats > wish ? 'minimum' : 'maximum'} of `}
-        {seatCount(seats, noun)}
-        {countsText(offer.units) && `, with ${countsText(offer.units)}`}
-      </p>
+      {offer.whole_plan ? (
+        <p>{includedText(seats, noun, offer.units)}</p>
+      ) : (
+        <p>
+          {priceText(price, seats)} for {seats !== wish && `the ${seats > wish ? 'minimum' : 'maximum'} of `}
+          {seatCount(seats, noun)}
+          {countsText(offer.units) && `, with ${countsText(offer.units)}`}
+        </p>
+      )}
     </div>
   );
 }

@@ -22,14 +22,15 @@ export function Choices({ offers, justify }: { offers: Offer[]; justify: 'center
   const recurring = prices.filter((each) => each.currency === price.currency && !isOnce(each));
   const periods = periodsOf(recurring);
   const currencies = [...new Set(prices.map(({ currency }) => currency))];
-  const min = Math.min(...paid.map((offer) => seatsOf(offer)));
-  const max = Math.max(...paid.map((offer) => seatsOf(offer, offer.seats_max)));
-  const step = Math.min(...paid.map(packOf));
+  const counted = paid.filter(({ whole_plan }) => !whole_plan);
+  const min = Math.min(...counted.map((offer) => seatsOf(offer)));
+  const max = Math.max(...counted.map((offer) => seatsOf(offer, offer.seats_max)));
+  const step = Math.min(...counted.map(packOf));
   return (
     <Group justify={justify} align="flex-end">
-      {!isUnlimited(min) && (
+      {counted.length > 0 && !isUnlimited(min) && (
         <NumberInput
-          label={paid.every(countsComputers) ? 'Computers' : 'Seats'}
+          label={counted.every(countsComputers) ? 'Computers' : 'Seats'}
           w={100}
           min={min}
           max={max}

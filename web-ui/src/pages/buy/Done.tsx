@@ -1,11 +1,11 @@
 // After a purchase: the key, how to use it, and the first seat. Only the buyer's admins get an answer.
 
-import { Button, Group, Loader, Text } from '@mantine/core';
+import { Button, Group, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link, Navigate, useSearch } from '@tanstack/react-router';
 import { GetStarted } from '../../activation/GetStarted';
 import { activationOf } from '../../api/activation';
-import { api, body, Problem } from '../../api/client';
+import { api, body } from '../../api/client';
 import { queries } from '../../api/queries';
 import { Computers } from '../../computers/Computers';
 import { includedText } from '../../format/kinds';
@@ -16,11 +16,13 @@ import { LiveSeatTable } from '../../seats/LiveSeatTable';
 import { hasNamedSeats, NamedSeats } from '../../seats/NamedSeats';
 import { Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
+import { GuestDone } from './GuestDone';
 import { ShopLayout } from './ShopLayout';
+import { UNTIL_COMPLETE, Unfinished } from './Unfinished';
 
 export function Page() {
-  const { session, license, mailed } = useSearch({ from: '/buy/done' });
-  if (session) return <Purchase id={session} />;
+  const { session, license, mailed, guest } = useSearch({ from: '/buy/done' });
+  if (session) return guest ? <GuestDone id={session} /> : <Purchase id={session} />;
   if (!license) return <Navigate to="/buy" replace />;
   return <Ready id={license} mailed={mailed} />;
 }
@@ -29,15 +31,9 @@ function Purchase({ id }: { id: string }) {
   const purchase = useQuery({
     queryKey: ['purchase', id],
     queryFn: () => body(api.POST('/api/v1/billing/purchases/{id}/complete', { params: { path: { id } } })),
-    gcTime: 0,
-    staleTime: ({ state }) => (state.data?.status === 'complete' ? 'static' : 0),
-    refetchInterval: ({ state: { data, error, dataUpdateCount, errorUpdateCount } }) => {
-      const waits = error instanceof Problem ? error.isTemporary : data?.status === 'pending';
-      // A bank debit takes days, and each call counts against Stripe's limits.
-      return waits && Math.min(300_000, 1000 * 1.3 ** (dataUpdateCount + errorUpdateCount));
-    },
+    ...UNTIL_COMPLETE,
   });
-  const { status, license_id, key, mailed, checkout_url, buys } = purchase.data ?? {};
+  const { status, license_id, key, mailed, buys } = purchase.data ?? {};
   if (status === 'complete' && license_id) {
     if (buys && buys !== 'license') return <Added id={license_id} buys={buys} />;
     return <Ready id={license_id} mailed={mailed} known={key} />;
@@ -45,21 +41,10 @@ function Purchase({ id }: { id: string }) {
   return (
     <ShopLayout title="Your order" narrow>
       <QueryResult query={purchase}>
-        {() => (
-          <Panel>
-            {status === 'pending' ? (
-              <EmptyState title="Waiting for the payment to be confirmed" action={<Loader size="sm" />}>
-                A card takes seconds; a bank debit can take days. You can close this page: your order will be under{' '}
-                <Link to="/portal/billing">Billing</Link>.
-              </EmptyState>
-            ) : checkout_url ? (
-              <EmptyState title="This order is not paid yet" action={<a href={checkout_url}>Continue to payment</a>} />
-            ) : (
-              <EmptyState title="This order has expired" action={<Link to="/buy">Back to the plans</Link>}>
-                It was not paid, or its payment has failed. You can order again.
-              </EmptyState>
-            )}
-          </Panel>
+        {(data) => (
+          <Unfinished purchase={data}>
+            your order will be under <Link to="/portal/billing">Billing</Link>
+          </Unfinished>
         )}
       </QueryResult>
     </ShopLayout>

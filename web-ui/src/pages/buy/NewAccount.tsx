@@ -14,8 +14,8 @@ import { ErrorMessage } from '../../ui/ErrorMessage';
 import { Panel } from '../../ui/PageLayout';
 import { QueryResult } from '../../ui/QueryResult';
 
-export function NewAccount() {
-  const [hasAccount, setHasAccount] = useState(false);
+export function NewAccount({ startsWithSignIn }: { startsWithSignIn: boolean }) {
+  const [hasAccount, setHasAccount] = useState(startsWithSignIn);
   const ways = useQuery(billing.signUp);
   return (
     <Panel title={hasAccount ? 'Sign in' : 'Create your account'}>

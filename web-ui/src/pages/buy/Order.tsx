@@ -1,4 +1,4 @@
-// What the buyer has chosen, and the next step: an account, then the purchase.
+// What the buyer has chosen, and the next step: the payment, or an account first.
 
 import { Anchor, Button, Checkbox, Stack, Text } from '@mantine/core';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
@@ -27,10 +27,10 @@ import { quantity } from '../../format/refusal';
 import { isUnlimited, seatCount, seatNoun } from '../../format/seats';
 import { useBranding } from '../../shell/branding';
 import { Callout } from '../../ui/Callout';
-import { ErrorMessage } from '../../ui/ErrorMessage';
 import { Panel } from '../../ui/PageLayout';
 import { QueryResult } from '../../ui/QueryResult';
 import { Choices } from './Choices';
+import { GuestButton, OrderError, useBuysAsGuest } from './Guest';
 import { NewAccount } from './NewAccount';
 import { ShopLayout } from './ShopLayout';
 
@@ -50,7 +50,10 @@ export function Order({ offer }: { offer: Offer }) {
     : undefined;
   const seats = seatsOf(offer, choice.seats);
   const pack = packOf(offer);
-  const unit = isUnlimited(pack) ? '' : pack === 1 ? 'each' : `for ${seatCount(pack, seatNoun(offer))}`;
+  const isGuest = useBuysAsGuest(offer);
+  const [wantsAccount, setWantsAccount] = useState(false);
+  const unit =
+    isUnlimited(pack) || offer.whole_plan ? '' : pack === 1 ? 'each' : `for ${seatCount(pack, seatNoun(offer))}`;
   return (
     <ShopLayout title={`${offer.product_name} ${offer.plan_name}`} about={offer.description} narrow>
       <div className="split">
@@ -80,10 +83,34 @@ export function Order({ offer }: { offer: Offer }) {
             />
             <Text size="sm" c="dimmed">
               {price && nextDiscount(price, seats, offer.seats_max)} {termsOf(offer)}
+              {price &&
+                choice.code &&
+                offer.kind !== 'invoice' &&
+                ` It also shows the discount of the code ${choice.code}.`}
             </Text>
           </Stack>
         </Panel>
-        {account ? <Buyer account={account} chosen={{ offer, price, seats }} /> : <NewAccount />}
+        {isGuest && price && !wantsAccount ? (
+          <Panel title="Payment">
+            <Stack>
+              <Text size="sm">
+                You need no account. You get your key on the next page after the payment, and by mail.
+              </Text>
+              <GuestButton offer={offer} price={price} seats={seats}>
+                Continue to payment
+              </GuestButton>
+              {!account && (
+                <Anchor component="button" type="button" size="sm" td="underline" onClick={() => setWantsAccount(true)}>
+                  I already have an account
+                </Anchor>
+              )}
+            </Stack>
+          </Panel>
+        ) : account ? (
+          <Buyer account={account} chosen={{ offer, price, seats }} />
+        ) : (
+          <NewAccount startsWithSignIn={wantsAccount} />
+        )}
       </div>
     </ShopLayout>
   );
@@ -195,10 +222,16 @@ function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
   const [accepts, setAccepts] = useState(false);
   const navigate = useNavigate();
   const { searchStr } = useLocation();
+  const { code } = useSearch({ from: '/buy' });
   const order = {
     plan_id: offer.plan_id,
     ...(accepts && { accept_terms: true }),
-    ...(price && { price: price.id, seats, license_id: keepsKey ? old?.id : undefined }),
+    ...(price && {
+      price: price.id,
+      seats: price.whole_plan ? undefined : seats,
+      license_id: keepsKey ? old?.id : undefined,
+    }),
+    ...(price && offer.kind !== 'invoice' && { code }),
   };
   const purchase = useSave({
     send: (body: typeof order, header) => api.POST('/api/v1/billing/purchases', { params: { header }, body }),
@@ -246,7 +279,7 @@ function Confirm({ offer, price, seats, old }: Chosen & { old?: License }) {
           </Link>
         </Callout>
       ) : (
-        purchase.error && !lacksTerms && <ErrorMessage error={purchase.error} />
+        !lacksTerms && <OrderError error={purchase.error} onChange={purchase.reset} />
       )}
       <Button size="md" variant="filled" loading={purchase.isPending} onClick={() => purchase.mutate(order)}>
         {ACTIONS[offer.kind]}

@@ -23,6 +23,7 @@ import { RelativeTime } from '../../ui/Time';
 import { useDialog } from '../../ui/useDialog';
 import { AdoptForm } from './AdoptForm';
 import { ConnectForm, DisconnectForm, ON_DISPUTE, ON_REFUND, RulesForm } from './stripeForms';
+import { TestLicenses } from './TestLicenses';
 
 type Dialog = 'connect' | 'rules' | 'disconnect' | 'adopt';
 
@@ -105,6 +106,7 @@ function Connection({ settings }: { settings: BillingSettings }) {
       />
       {settings.last_error && <Callout tone="bad">{settings.last_error}</Callout>}
       <LastRefusal />
+      {settings.mode === 'live' && <TestLicenses />}
       {may.sell && (
         <Group gap="xs">
           {may.administer && (

@@ -174,7 +174,14 @@ pub(super) async fn change_mail_template(
     let revision = stored.as_ref().map(|stored| stored.revision);
     let mut template = stored.map_or_else(|| Template::unchanged(kind), |stored| stored.value);
     let revision = expected(seen, template.version, revision);
+    let has_default_text = template.body(kind) == kind.definition().body || matches!(change.body, Edit::Clear);
     edit(&mut template, kind, change.subject, change.body)?;
+    let is_current = api
+        .cluster()
+        .ledger(|ledger| ledger.supports(Feature::AssignmentNotices));
+    if has_default_text && is_current && template.body.is_none() && template.body(kind) != kind.definition().body {
+        template.body = Some(kind.definition().body.to_owned());
+    }
     for (field, text) in [("subject", &template.subject), ("body", &template.body)] {
         // An older node would leave these empty.
         let uses = |variable: &&str| text.as_ref().is_some_and(|text| text.contains(variable));

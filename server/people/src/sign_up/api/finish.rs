@@ -6,8 +6,8 @@ use axum::http::StatusCode;
 use axum::http::header::SET_COOKIE;
 use axum::response::{IntoResponse, Response};
 use licensing::actor::Actor;
-use licensing::command::Proposal;
-use licensing::id::SecretHash;
+use licensing::command::{Command, Proposal};
+use licensing::id::{PersonId, SecretHash};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use raft::ProposeError;
@@ -19,6 +19,7 @@ use usher_api::http::code::Code;
 use usher_api::http::extract::Json;
 use usher_api::http::problem::ApiError;
 use usher_api::http::text::Name;
+use usher_node::documents::CommitError;
 use utoipa::ToSchema;
 
 use super::request::require_password_sign_up;
@@ -134,13 +135,22 @@ async fn create(api: &PeopleApi, new: &NewAccount, link: &Link) -> Result<(), Ap
         invitation: SecretHash::from_bytes(api.draw()),
     };
     let next = |ledger: &Ledger| account.next(ledger, api.lookup(), &new.secret.0);
+    run_steps(api, link.person, next).await
+}
+
+/// Proposes the `next` command in the name of a new person, until there is none.
+pub(super) async fn run_steps(
+    api: &Api,
+    person: PersonId,
+    next: impl Fn(&Ledger) -> Result<Option<Command>, CommitError> + Copy,
+) -> Result<(), ApiError> {
     let mut rejected = Rejection::DocumentChanged;
     for _ in 0..STEPS_MAX {
         let Some(command) = api.cluster().ledger(next)? else {
             return Ok(());
         };
         let proposal = Proposal {
-            actor: Actor::Person(link.person),
+            actor: Actor::Person(person),
             request: Some(api.lookup().request(b"sign up", &api.draw_name(), b"")),
             not_after: Some(api.valid_until()),
             command,

@@ -24,7 +24,8 @@ pub fn routes() -> OpenApiRouter<PeopleApi> {
         .routes(routes!(reset::finish_password_reset))
         .routes(routes!(
             sign_in_link::get_sign_in_link,
-            sign_in_link::start_sign_in_link
+            sign_in_link::start_sign_in_link,
+            sign_in_link::set_sign_in_link
         ))
         .routes(routes!(sign_in_link::preview_sign_in_link))
         .routes(routes!(sign_in_link::finish_sign_in_link))

@@ -3,6 +3,7 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
+use licensing::id::CustomerId;
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -13,6 +14,7 @@ use usher_api::http::email_text::Email;
 use usher_api::http::extract::{Json, NoQuery};
 use usher_api::http::problem::ApiError;
 use usher_api::http::return_to::ReturnTo;
+use usher_licenses::catalogue::customers::with_address;
 use usher_node::documents::Transaction;
 use usher_node::keyed_hash::invitation_text;
 use usher_notices::mail::{can_send, smtp};
@@ -23,6 +25,7 @@ use crate::accounts::me;
 use crate::accounts::sign_in::SignInProvider;
 use crate::sign_up::link::Request;
 use crate::sign_up::shop::is_open;
+use crate::sign_up::unopened::is_unopened;
 use crate::state::PeopleApi;
 
 /// The ways to sign up. There are none while no plan is for sale.
@@ -56,13 +59,13 @@ pub(super) struct NewEmailConfirmation {
 pub(super) struct LinkRequested {}
 
 /// Queues a link for an existing account after the answer. The duration and the errors of the commit would show that the
-/// address has an account.
+/// address has an account. `send` also gets the unopened customers with the address.
 pub(super) fn mail_later(
     api: &Api,
     worker: &'static str,
     email: Email,
     return_to: Option<ReturnTo>,
-    send: fn(&Ledger, &Request<'_>) -> Transaction,
+    send: fn(&Ledger, &Request<'_>, Vec<CustomerId>) -> Transaction,
 ) -> (StatusCode, Answer<LinkRequested>) {
     let (workers, api) = (api.metrics().workers(), api.clone());
     workers.spawn_once(worker, async move {
@@ -73,7 +76,8 @@ pub(super) fn mail_later(
             email: email.stored(is_stored),
             return_to: return_to.as_deref().unwrap_or("/"),
         };
-        let transaction = api.cluster().ledger(|ledger| send(ledger, &request));
+        let unopened = with_address(&api, request.email, is_unopened).await.unwrap_or_default();
+        let transaction = api.cluster().ledger(|ledger| send(ledger, &request, unopened));
         if let Err(error) = api.worker().commit(transaction).await {
             tracing::warn!(%error, worker, "could not queue the mail of a link");
         }

@@ -92,7 +92,13 @@ pub(super) async fn start_password_reset(
         return Err(ApiError::new(Code::Forbidden, detail));
     }
     let NewPasswordReset { email, return_to } = request.value;
-    Ok(mail_later(&api, "password-reset", email, return_to, reset::send))
+    Ok(mail_later(
+        &api,
+        "password-reset",
+        email,
+        return_to,
+        |ledger, request, _| reset::send(ledger, request),
+    ))
 }
 
 /// A link that can reset a password, and the version of its person.

@@ -5,31 +5,121 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::http::header::SET_COOKIE;
 use axum::response::{IntoResponse, Response};
+use licensing::id::{CustomerId, SecretHash};
+use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
-use licensing::people::Person;
+use licensing::people::{Person, Role};
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
-use usher_api::Api;
+use usher_api::auth::caller::Caller;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::code::Code;
 use usher_api::http::email_text::Email;
 use usher_api::http::extract::{Json, NoQuery};
+use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::return_to::ReturnTo;
-use usher_node::documents::{CommitError, Stored, Transaction};
+use usher_api::{Api, Timestamp};
+use usher_node::documents::{self, CommitError, ONLY, Transaction};
 use utoipa::ToSchema;
 
-use super::finish::{MailedLink, SignUp};
+use super::finish::{MailedLink, SignUp, run_steps};
 use super::request::{LinkRequested, mail_later};
 use crate::accounts::logins::{Visitor, begin_login, check_second_factor};
+use crate::accounts::me;
 use crate::accounts::secret_text::{Code6, InvitationText};
-use crate::sign_up::sign_in_link::SignInLink;
+use crate::sign_up::opening;
+use crate::sign_up::sign_in_link::{Access, Proof, SignInLink};
+use crate::sign_up::unopened::{self, LinkSettings};
 use crate::state::PeopleApi;
+
+/// How many admins of an account, and licenses of a purchase, a preview names.
+const NAMED_MAX: usize = 10;
 
 /// Whether the sign-in with a link is on.
 #[derive(Serialize, ToSchema)]
 pub(super) struct SignInLinkOptions {
     /// Whether customers' people can ask for a link. This needs an SMTP server.
     by_mail: bool,
+    /// Whether a link also opens customers without people that staff have made or imported.
+    all_customers: bool,
+}
+
+/// Who gets links.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct SignInLinkChange {
+    /// Whether the reader of a customer's address becomes its admin, if staff have made or imported it and it never had people.
+    all_customers: bool,
+}
+
+/// What a link does.
+#[derive(Serialize, ToSchema)]
+pub(super) struct SignInLinkPreview {
+    email: String,
+    /// The page to open next.
+    return_to: String,
+    /// `false` if the person signs in with an identity provider. The link can then only add purchases.
+    signs_in: bool,
+    /// The name of a team that has added the address without a confirmation. Signing in leaves it, and needs `leave_team`.
+    leaves_team: Option<String>,
+    account: LinkCustomer,
+    /// The addresses of up to ten admins of the account, apart from this one. They would manage added purchases.
+    other_admins: Vec<String>,
+    /// Further purchases with this address that have no account. Anybody may have made them.
+    purchases: Vec<LinkCustomer>,
+}
+
+/// A customer on the page of a link.
+#[derive(Serialize, ToSchema)]
+pub(super) struct LinkCustomer {
+    id: id::CustomerId,
+    name: String,
+    /// The product and plan of up to ten licenses.
+    licenses: Vec<String>,
+    created_at: Timestamp,
+}
+
+impl LinkCustomer {
+    fn of(ledger: &Ledger, id: CustomerId) -> Option<Self> {
+        let customer = ledger.customer(id)?;
+        let plans = unopened::licenses(ledger, id)
+            .take(NAMED_MAX)
+            .filter_map(|license| ledger.plan(license.plan));
+        let names = plans.filter_map(|plan| Some(format!("{} {}", ledger.product(plan.product)?.name, plan.name)));
+        Some(Self {
+            id: Id(id),
+            name: customer.name.to_string(),
+            licenses: names.collect(),
+            created_at: Timestamp(customer.created_at),
+        })
+    }
+}
+
+impl SignInLinkPreview {
+    fn of(ledger: &Ledger, proof: Proof) -> Option<Self> {
+        let link = proof.link.value;
+        let is_other_admin =
+            |person: &&Person| matches!(person.role, Role::MemberAdmin(_)) && person.email != link.email;
+        let admins = ledger.people_of(proof.account).filter(is_other_admin).take(NAMED_MAX);
+        let left = match &proof.access {
+            Access::Opens(Some(other)) => other.role.customer().and_then(|team| ledger.customer(team)),
+            _ => None,
+        };
+        Some(Self {
+            other_admins: admins.map(|admin| admin.email.to_string()).collect(),
+            email: link.email.to_string(),
+            return_to: link.return_to,
+            signs_in: !matches!(proof.access, Access::ClaimsOnly),
+            leaves_team: left.map(|team| team.name.to_string()),
+            account: LinkCustomer::of(ledger, proof.account)?,
+            purchases: proof
+                .purchases
+                .iter()
+                .filter_map(|id| LinkCustomer::of(ledger, *id))
+                .collect(),
+        })
+    }
 }
 
 /// A request for a link that signs in.
@@ -49,6 +139,9 @@ pub(super) struct LinkLogin {
     secret: InvitationText,
     /// The code from the authenticator app, if the account has a second factor.
     totp: Option<Code6>,
+    /// Must be `true` if the preview has `leaves_team`.
+    #[serde(default)]
+    leave_team: bool,
 }
 
 /// Get whether people can sign in with a mailed link.
@@ -57,13 +150,40 @@ pub(super) struct LinkLogin {
     responses((status = 200, description = "Whether links are sent.", body = SignInLinkOptions)),
 )]
 pub(super) async fn get_sign_in_link(State(api): State<PeopleApi>, _: NoQuery) -> Answer<SignInLinkOptions> {
-    Answer(SignInLinkOptions {
-        by_mail: api.cluster().ledger(SignInLink::is_offered),
-    })
+    options(&api)
 }
 
-/// Mail a link that signs in, at most three times per hour to one address. Only customers' people with a confirmed
-/// address and no account at an identity provider get one.
+fn options(api: &Api) -> Answer<SignInLinkOptions> {
+    Answer(api.cluster().ledger(|ledger| SignInLinkOptions {
+        by_mail: SignInLink::is_offered(ledger),
+        all_customers: LinkSettings::of(ledger).all_customers,
+    }))
+}
+
+/// Choose whether mailed links also open the customers that staff have made or imported.
+#[utoipa::path(
+    put, path = "/sign-in/link", tag = "people", request_body = SignInLinkChange, security(("api_token" = [])),
+    responses((status = 200, description = "Whether links are sent.", body = SignInLinkOptions)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS"]))),
+)]
+pub(super) async fn set_sign_in_link(
+    State(api): State<PeopleApi>,
+    caller: Caller,
+    request: Json<SignInLinkChange>,
+) -> Result<Answer<SignInLinkOptions>, ApiError> {
+    api.require(Feature::Guests, "all_customers")?;
+    let read = api
+        .cluster()
+        .ledger(|ledger| documents::get::<LinkSettings>(ledger, ONLY));
+    let (mut transaction, all_customers) = (Transaction::default(), request.value.all_customers);
+    transaction.put(ONLY, read.map(|read| read.revision), &LinkSettings { all_customers });
+    transaction.audit("set_sign_in_links", None);
+    caller.commit(&api, &request.bytes, transaction).await?;
+    Ok(options(&api))
+}
+
+/// Mail a link that signs in, at most three times per hour to one address. Only two kinds of address get one: that of a
+/// customer's person, if it is confirmed and has no account at an identity provider, and that of a customer without people.
 #[utoipa::path(
     post, path = "/sign-in/link", tag = "people", request_body = NewSignInLink,
     responses((status = 202, description = "The same response for every address.", body = LinkRequested)),
@@ -84,13 +204,6 @@ pub(super) async fn start_sign_in_link(
     Ok(mail_later(&api, "sign-in-link", email, return_to, SignInLink::send))
 }
 
-async fn usable(api: &Api, source: Source, secret: &InvitationText) -> Result<(Stored<SignInLink>, Person), ApiError> {
-    let found = source
-        .find_standing(api, |ledger| SignInLink::find(ledger, api.lookup(), &secret.0))
-        .await?;
-    Ok(found.ok_or(Rejection::InvitationInvalid)?)
-}
-
 fn answer(link: SignInLink) -> Answer<SignUp> {
     Answer(SignUp {
         email: link.email.to_string(),
@@ -101,16 +214,17 @@ fn answer(link: SignInLink) -> Answer<SignUp> {
 /// Check a link that signs in without using it.
 #[utoipa::path(
     post, path = "/sign-in/link/preview", tag = "people", request_body = MailedLink,
-    responses((status = 200, description = "The link is valid.", body = SignUp)),
+    responses((status = 200, description = "The link is valid.", body = SignInLinkPreview)),
     extensions(("x-errors" = json!(["INVITATION_INVALID", "RATE_LIMITED"]))),
 )]
 pub(super) async fn preview_sign_in_link(
     State(api): State<PeopleApi>,
     source: Source,
     request: Json<MailedLink>,
-) -> Result<Answer<SignUp>, ApiError> {
-    let (link, _) = usable(&api, source, &request.value.secret).await?;
-    Ok(answer(link.value))
+) -> Result<Answer<SignInLinkPreview>, ApiError> {
+    let proof = Proof::find(&api, source, &request.value.secret).await?;
+    let preview = api.cluster().ledger(|ledger| SignInLinkPreview::of(ledger, proof));
+    Ok(Answer(preview.ok_or(Rejection::InvitationInvalid)?))
 }
 
 /// Sign in with a link. It works once; a missing or wrong second factor does not use it up.
@@ -118,7 +232,7 @@ pub(super) async fn preview_sign_in_link(
     post, path = "/sign-in/link/finish", tag = "people", request_body = LinkLogin,
     responses((status = 201, description = "The person is signed in. `Set-Cookie` has the login.", body = SignUp)),
     extensions(("x-errors" = json!([
-        "INVITATION_INVALID", "SIGN_IN_REFUSED", "TOTP_REQUIRED", "FORBIDDEN", "REQUEST_TOO_LATE", "RATE_LIMITED",
+        "INVITATION_INVALID", "CONFLICT", "ALREADY_EXISTS", "SIGN_IN_REFUSED", "TOTP_REQUIRED", "FORBIDDEN", "REQUEST_TOO_LATE", "RATE_LIMITED",
     ]))),
 )]
 pub(super) async fn finish_sign_in_link(
@@ -126,8 +240,30 @@ pub(super) async fn finish_sign_in_link(
     visitor: Visitor,
     request: Json<LinkLogin>,
 ) -> Result<Response, ApiError> {
-    let LinkLogin { secret, totp } = request.value;
-    let (link, person) = usable(&api, visitor.source(), &secret).await?;
+    let LinkLogin {
+        secret,
+        totp,
+        leave_team,
+    } = request.value;
+    let Proof {
+        link, access, account, ..
+    } = Proof::find(&api, visitor.source(), &secret).await?;
+    let person = match access {
+        Access::SignsIn(person) if person.password.is_some() => person,
+        Access::ClaimsOnly => {
+            return Err(ApiError::new(Code::Forbidden, "Sign in with your identity provider."));
+        }
+        Access::Opens(Some(_)) if !leave_team => {
+            let problem = "another team has added this address; send true to leave that team";
+            return Err(ApiError::field("leave_team", problem));
+        }
+        Access::SignsIn(_) | Access::Opens(_) => {
+            let invitation = SecretHash::from_bytes(api.draw());
+            let next = |ledger: &Ledger| Ok(opening::next(ledger, api.lookup(), &link.value, account, invitation)?);
+            run_steps(&api, link.value.person, next).await?;
+            me::find(&api, link.value.person)?
+        }
+    };
     let attempt = api.attempt(visitor.source(), &person.email)?;
     let (attempt, totp_step) = check_second_factor(&api, attempt, &person, totp)?;
     attempt.succeeded(&api);

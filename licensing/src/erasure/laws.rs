@@ -1,0 +1,41 @@
+//! The invariant of erasures.
+
+use crate::command::Command;
+use crate::erasure::Personal;
+use crate::laws::broken::{Verdict, require};
+use crate::laws::step::Step;
+use crate::outcome::Outcome;
+use crate::seat::{ClientInfo, Session};
+use crate::sharing::Requester;
+
+/// ErasesOnlyNames: the rows that an erasure lists name no computer or user afterwards, and every session and activation stays.
+pub(crate) fn erases_only_names(step: Step<'_>) -> Verdict {
+    let (Command::Erase(erase), Outcome::Done) = (&step.proposal.command, &step.applied.outcome) else {
+        return Ok(());
+    };
+    let (before, after) = (step.before, step.after);
+    let is_nameless =
+        |client: Option<&ClientInfo>| client.is_none_or(|it| it.hostname.is_none() && it.instance.is_none());
+    let is_blank = |row: &Personal| match *row {
+        Personal::Session(no) => {
+            let requester = after.holding(no).map(|holding| &holding.demand.requester);
+            is_nameless(after.session(no).and_then(|session| session.client.as_deref()))
+                && after.user_of(no).is_none()
+                && requester.is_none_or(|requester| *requester == Requester::default())
+        }
+        Personal::Activation(license, no) => {
+            is_nameless(after.activation(license, no).and_then(|row| row.client.as_deref()))
+        }
+        _ => true,
+    };
+    // Serving a queue first ends what has expired.
+    let is_running = |session: &&Session| session.deadline > after.session_time() && step.closing_of(session).is_none();
+    let mut running = before.sessions.values().filter(is_running);
+    let all_stay = running.all(|session| after.session(session.no).is_some())
+        && (!before.closings.is_empty() || before.activations.len() == after.activation_count());
+    require(
+        "ErasesOnlyNames",
+        all_stay && (step.is_remembered() || erase.rows.iter().all(is_blank)),
+        || format!("after {erase:?}"),
+    )
+}

@@ -1,0 +1,300 @@
+//! Purchases without an account. Nothing is stored before the payment: the metadata of Stripe's page hold the id of the future
+//! customer, and the hash of a secret of the buyer's browser. See docs/decisions/0051-buying-without-an-account.md.
+
+use axum::Json as Answer;
+use axum::extract::{FromRequestParts, State};
+use axum::http::header::SET_COOKIE;
+use axum::http::request::Parts;
+use axum::response::{IntoResponse, Response};
+use licensing::id::{CustomerId, LicenseId, decode_base32, encode_base32};
+use licensing::ledger::Ledger;
+use licensing::time::Span;
+use licensing::version::Feature;
+use serde::{Deserialize, Serialize};
+use usher_api::auth::caller::Caller;
+use usher_api::auth::lookup_limit::Source;
+use usher_api::auth::same_site;
+use usher_api::counting::Count;
+use usher_api::http::code::Code;
+use usher_api::http::cookie::Cookie;
+use usher_api::http::extract::{InPath, Json, MaybeJson};
+use usher_api::http::id::{self, Id, PlanId};
+use usher_api::http::problem::ApiError;
+use usher_api::http::request_body::Nothing;
+use usher_api::http::text::Handle;
+use usher_licenses::catalogue::activation::Activation;
+use usher_licenses::catalogue::archive::is_archived;
+use usher_node::documents::Transaction;
+use usher_notices::mail::can_send;
+use utoipa::ToSchema;
+
+use super::checkout::Checkout;
+use super::one_time;
+use super::order::{choice, chosen_price, quantity};
+use super::purchase_body::{NewPurchase, Purchase, PurchaseStatus};
+use super::state::BillingApi;
+use crate::offer::{Offer, OfferKind};
+use crate::one_time::order::{Buys, was_placed};
+use crate::settings::Settings;
+use crate::stripe::client::{Form, StripeError};
+use crate::stripe::objects::{CLUSTER, CUSTOMER, CheckoutSession, GUEST};
+use crate::terms::is_sellable;
+use crate::{days, key};
+
+/// How long after a license's start its key is shown.
+const KEY_SHOWN: Span = days(1);
+
+/// A payment page is open for a day, and its key is shown for another.
+const COOKIE_LIFE: Span = days(2);
+
+const SECRET_BYTES: usize = 20;
+
+/// Without mail, a buyer could never open the portal.
+pub(super) fn is_for_guests(ledger: &Ledger, offer: &Offer) -> bool {
+    matches!(offer.kind, OfferKind::OneTime | OfferKind::Subscription)
+        && is_sellable(ledger, offer.plan)
+        && !is_archived(ledger, offer.plan)
+        && ledger.supports(Feature::Guests)
+        && can_send(ledger)
+}
+
+/// The browser of a buyer.
+pub(crate) struct Guest {
+    source: Source,
+    secret: Option<String>,
+}
+
+impl FromRequestParts<BillingApi> for Guest {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, api: &BillingApi) -> Result<Self, ApiError> {
+        same_site::check_stranger(parts)?;
+        let secret = Cookie::PURCHASE.read(api, &parts.headers);
+        Ok(Self {
+            source: Source::of(parts),
+            secret: secret
+                .filter(|text| decode_base32::<SECRET_BYTES>(text).is_some())
+                .map(str::to_owned),
+        })
+    }
+}
+
+fn hash(api: &BillingApi, secret: &str) -> String {
+    encode_base32(&key::derive(api.lookup(), "guest", secret))
+}
+
+/// What to buy without an account.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct NewGuestPurchase {
+    /// The plan of an offer that is `for_guests`.
+    plan_id: PlanId,
+    /// The id of one of the offer's prices. Required if it has several.
+    price: Option<Handle>,
+    /// As for a purchase with an account.
+    #[schema(minimum = 1, maximum = 999_999)]
+    seats: Option<u32>,
+    /// A promotion code of Stripe. It needs the setting `promotion_codes`.
+    code: Option<Handle>,
+}
+
+/// A purchase without an account.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct GuestPurchase {
+    /// Its id at Stripe.
+    id: String,
+    status: PurchaseStatus,
+    /// Stripe's payment page.
+    checkout_url: Option<String>,
+    /// The address that the buyer has entered there.
+    email: Option<String>,
+    /// Whether that address gets the key by mail.
+    mailed: bool,
+    /// For a day after the payment has arrived, unless the license has got another key or customer.
+    license: Option<GuestLicense>,
+}
+
+/// A license that was bought without an account.
+#[derive(Serialize, ToSchema)]
+pub(crate) struct GuestLicense {
+    id: id::LicenseId,
+    key: String,
+    product_name: String,
+    plan_name: String,
+    /// What it counts, such as `3 computers`.
+    includes: String,
+    /// What to do with the key, which `{key}` stands for.
+    activation_text: String,
+    download_url: Option<String>,
+}
+
+impl GuestLicense {
+    fn of(ledger: &Ledger, id: LicenseId, buyer: &str, key: String) -> Option<Self> {
+        let license = ledger.license(id)?;
+        let plan = ledger.plan(license.plan)?;
+        let product = ledger.product(plan.product)?;
+        let activation = Activation::of(ledger, product.id);
+        (license.customer.to_string() == buyer && ledger.at().since(license.starts_at) < KEY_SHOWN).then(|| Self {
+            id: Id(id),
+            key,
+            product_name: product.name.to_string(),
+            plan_name: plan.name.to_string(),
+            includes: Count::included(ledger, license),
+            activation_text: activation.text_for(product),
+            download_url: activation.download_url,
+        })
+    }
+}
+
+/// Buy a plan without an account: send the buyer to `checkout_url`. The response sets the cookie that gets the key afterwards.
+#[utoipa::path(
+    post, path = "/shop/purchases", tag = "billing", request_body = NewGuestPurchase,
+    responses((status = 200, description = "The purchase.", body = GuestPurchase)),
+    extensions(("x-errors" = json!(["FORBIDDEN", "CONFLICT", "RATE_LIMITED", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED"]))),
+)]
+pub(crate) async fn start_guest_purchase(
+    State(api): State<BillingApi>,
+    guest: Guest,
+    request: Json<NewGuestPurchase>,
+) -> Result<Response, ApiError> {
+    if !api.cluster().ledger(Settings::of).live {
+        let detail =
+            "This shop takes no real payments yet, so only the vendor's staff can buy without an account. Sign in.";
+        return Err(ApiError::new(Code::Forbidden, detail));
+    }
+    start(&api, guest, request.value).await
+}
+
+/// Buy a plan as a buyer without an account does. This also works in test mode, in which anybody could pay with a test card.
+#[utoipa::path(
+    post, path = "/shop/test-purchases", tag = "billing", security(("api_token" = [])), request_body = NewGuestPurchase,
+    responses((status = 200, description = "The purchase.", body = GuestPurchase)),
+    extensions(("x-errors" = json!(["ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED"]))),
+)]
+pub(crate) async fn start_test_purchase(
+    State(api): State<BillingApi>,
+    _: Caller,
+    guest: Guest,
+    request: Json<NewGuestPurchase>,
+) -> Result<Response, ApiError> {
+    start(&api, guest, request.value).await
+}
+
+async fn start(api: &BillingApi, guest: Guest, new: NewGuestPurchase) -> Result<Response, ApiError> {
+    let offer = |ledger: &Ledger| Some(Offer::of(ledger, new.plan_id.0)).filter(|offer| is_for_guests(ledger, offer));
+    let problem = "this plan is not for sale without an account; choose an offer that is for_guests";
+    let offer = api
+        .cluster()
+        .ledger(offer)
+        .ok_or_else(|| ApiError::field("plan_id", problem))?;
+    let (price, code) = (chosen_price(&offer.prices, new.price.as_deref())?, new.code.as_deref());
+    // Several tabs share one secret.
+    let secret = guest
+        .secret
+        .unwrap_or_else(|| encode_base32(&api.draw::<SECRET_BYTES>()));
+    let (customer, hash) = (CustomerId::from_bytes(api.draw()), hash(api, &secret));
+    let (form, quantity) = if price.is_once() {
+        let request = NewPurchase {
+            plan_id: new.plan_id,
+            buys: Buys::License,
+            price: None,
+            seats: new.seats,
+            license_id: None,
+            code: None,
+            customer_id: None,
+            accept_terms: false,
+        };
+        let form = |ledger: &Ledger| {
+            one_time::order(ledger, &offer, customer, &request).map(|(order, packs)| (order.form(ledger), packs))
+        };
+        api.cluster().ledger(form)?
+    } else {
+        let name = |key| format!("subscription_data[metadata][{key}]");
+        let form = Form::of(&name(CUSTOMER), customer).with(&name(GUEST), &hash);
+        let form = form.maybe(&name(CLUSTER), api.cluster().ledger(Ledger::cluster_id));
+        (
+            form,
+            quantity(price, new.seats, offer.seats_min, offer.seats_min..=offer.seats_max)?,
+        )
+    };
+    let form = form
+        .with(&format!("metadata[{GUEST}]"), hash)
+        .with("client_reference_id", customer);
+    let query = api
+        .cluster()
+        .ledger(|ledger| choice(ledger, offer.plan, price, new.seats, code));
+    let page = Checkout {
+        payer: None,
+        price,
+        quantity,
+        back: &format!("/buy?{}", query.encoded()),
+    };
+    let stripe = api.stripe_for_guest(&api.call_limit.guest_pages, guest.source)?;
+    let session = api.open_checkout(&stripe, (form, page), code, &api.draw_name()).await?;
+    let purchase = GuestPurchase {
+        id: session.id,
+        status: PurchaseStatus::Checkout,
+        checkout_url: session.url,
+        email: None,
+        mailed: false,
+        license: None,
+    };
+    Ok((
+        [(SET_COOKIE, Cookie::PURCHASE.set(api, &secret, COOKIE_LIFE)?)],
+        Answer(purchase),
+    )
+        .into_response())
+}
+
+/// Get the key of a purchase without an account, with the cookie of its start. Repeat the call while the purchase is `pending`.
+#[utoipa::path(
+    post, path = "/shop/purchases/{id}/complete", tag = "billing",
+    params(("id" = String, Path, description = "The purchase's id.")),
+    responses((status = 200, description = "The purchase.", body = GuestPurchase)),
+    extensions(("x-errors" = json!([
+        "NOT_FOUND", "FORBIDDEN", "CONFLICT", "RATE_LIMITED", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
+    ]))),
+)]
+pub(crate) async fn complete_guest_purchase(
+    State(api): State<BillingApi>,
+    guest: Guest,
+    InPath(id): InPath,
+    _: MaybeJson<Nothing>,
+) -> Result<Answer<GuestPurchase>, ApiError> {
+    let detail = "Only the browser that began a purchase can show its key. If you have paid, you get the key by mail.";
+    let missing = || ApiError::new(Code::NotFound, detail);
+    let secret = guest.secret.filter(|_| id.starts_with("cs_")).ok_or_else(missing)?;
+    let stripe = api.stripe_for_guest(&api.call_limit.guest_results, guest.source)?;
+    let session: CheckoutSession = match stripe.get("checkout/sessions", &id).await {
+        Err(StripeError::Missing(_)) => return Err(missing()),
+        other => other?,
+    };
+    if session.metadata.as_ref().and_then(|metadata| metadata.get(GUEST)) != Some(&hash(&api, &secret)) {
+        return Err(missing());
+    }
+    let email = session.customer_details["email"].as_str().map(str::to_owned);
+    let buyer = session.client_reference_id.clone().unwrap_or_default();
+    let purchase = if api.cluster().ledger(|ledger| was_placed(ledger, &session)) {
+        Purchase::of_payment(&api, api.billing().sync_payment(&stripe, &id).await?)
+    } else if let Some(subscription) = &session.subscription {
+        Purchase::of(&api, id.clone(), &api.billing().sync(&stripe, subscription).await?)
+    } else {
+        Purchase::unpaid(session)
+    };
+    let sold = purchase.license_id.zip(purchase.key);
+    let license =
+        sold.and_then(|(Id(id), key)| api.cluster().ledger(|ledger| GuestLicense::of(ledger, id, &buyer, key)));
+    if let Some(license) = &license {
+        let mut transaction = Transaction::default();
+        transaction.audit("show_license_key", Some(&license.id.to_string()));
+        api.billing().commit(transaction).await?;
+    }
+    Ok(Answer(GuestPurchase {
+        id,
+        status: purchase.status,
+        checkout_url: purchase.checkout_url,
+        email,
+        mailed: purchase.mailed,
+        license,
+    }))
+}

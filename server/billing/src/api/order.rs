@@ -1,0 +1,50 @@
+//! The checks that all orders share, with or without an account.
+
+use std::ops::RangeInclusive;
+
+use licensing::id::PlanId;
+use licensing::ledger::Ledger;
+use usher_api::http::problem::ApiError;
+
+use super::settings::within;
+use crate::price::Price;
+use crate::stripe::client::Form;
+
+/// The price that a request names, or the only one.
+pub(super) fn chosen_price<'a>(offered: &'a [Price], named: Option<&str>) -> Result<&'a Price, ApiError> {
+    let price = match (named, offered) {
+        (Some(id), _) => offered.iter().find(|price| price.id == id),
+        (None, [only]) => Some(only),
+        (None, _) => None,
+    };
+    price.ok_or_else(|| ApiError::field("price", "expected the id of one of this offer's prices"))
+}
+
+/// How many times a recurring price is charged.
+pub(super) fn quantity(
+    price: &Price,
+    seats: Option<u32>,
+    default: u32,
+    allowed: RangeInclusive<u32>,
+) -> Result<u32, ApiError> {
+    match seats {
+        _ if !price.whole_plan => within("seats", seats.unwrap_or(default), *allowed.start(), *allowed.end()),
+        None => Ok(1),
+        Some(_) => Err(ApiError::field("seats", "this price buys the whole plan; leave it out")),
+    }
+}
+
+/// The query with which the buying page shows an order again.
+pub(super) fn choice(ledger: &Ledger, plan: PlanId, price: &Price, seats: Option<u32>, code: Option<&str>) -> Form {
+    let codes = ledger
+        .plan(plan)
+        .and_then(|plan| Some((&ledger.product(plan.product)?.code, &plan.code)));
+    let (product, plan) = codes.unzip();
+    Form::default()
+        .maybe("product", product)
+        .maybe("plan", plan)
+        .maybe("seats", seats)
+        .with("interval", price.period())
+        .with("currency", &price.currency)
+        .maybe("code", code)
+}

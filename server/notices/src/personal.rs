@@ -1,0 +1,71 @@
+//! The personal data in the outboxes.
+
+use licensing::id::DocumentId;
+use serde_json::{Value, json};
+use usher_api::Timestamp;
+use usher_node::documents::CommitError;
+use usher_node::outbox::Worker;
+use usher_node::personal::{self, Personal, Whose};
+
+use crate::mail::message::Message;
+use crate::webhooks::delivery::Delivery;
+
+/// The members of an event's data that can name a person or a computer.
+const NAMES: [&str; 4] = ["name", "email", "reference", "customer_reference"];
+
+impl Personal for Message {
+    fn is_about(&self, _: DocumentId, whose: &Whose) -> bool {
+        // Another customer can have the same contact address.
+        let is_by_address = whose.customers.is_empty() || self.customer.is_none();
+        self.customer
+            .is_some_and(|customer| whose.customers.contains(&customer))
+            || (is_by_address && self.to.as_deref().is_some_and(|to| whose.has_address(to)))
+    }
+}
+
+impl Delivery {
+    fn event(&self) -> Value {
+        serde_json::from_str(&self.payload).unwrap_or_default()
+    }
+}
+
+impl Personal for Delivery {
+    fn is_about(&self, _: DocumentId, whose: &Whose) -> bool {
+        let data = &self.event()["data"];
+        let text = |member: &str| data[member].as_str().unwrap_or_default();
+        let is_theirs = |member| text(member).parse().is_ok_and(|id| whose.customers.contains(&id));
+        // The address in the event of a customer is its contact, and stays with it.
+        let is_their_seat =
+            whose.customers.is_empty() && !text("customer").is_empty() && whose.has_address(text("email"));
+        is_theirs("customer") || is_theirs("id") || is_their_seat
+    }
+
+    /// The receiver still gets the event.
+    fn erased(mut self) -> Option<Self> {
+        let mut event = self.event();
+        for name in NAMES {
+            event["data"].get_mut(name).map(Value::take);
+        }
+        self.payload = event.to_string();
+        // An answer can quote the event.
+        self.attempts.iter_mut().for_each(|attempt| attempt.detail.clear());
+        Some(self)
+    }
+}
+
+/// Their mails, and the events about them.
+pub async fn export(worker: &Worker, whose: &Whose) -> (Vec<Value>, Vec<Value>) {
+    let cluster = &worker.cluster;
+    let mail = |mail: Message| json!({"kind": mail.kind, "to": mail.to, "state": mail.state, "created_at": Timestamp(mail.created_at)});
+    let mails = personal::find::<Message>(cluster, whose).await.into_iter();
+    let deliveries = personal::find::<Delivery>(cluster, whose).await.into_iter();
+    (
+        mails.map(|stored| mail(stored.value)).collect(),
+        deliveries.map(|stored| stored.value.event()).collect(),
+    )
+}
+
+pub async fn erase(worker: &Worker, whose: &Whose) -> Result<(), CommitError> {
+    personal::erase::<Message>(worker, whose).await?;
+    personal::erase::<Delivery>(worker, whose).await
+}

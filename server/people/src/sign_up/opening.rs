@@ -1,0 +1,60 @@
+//! Gives an unopened customer its first admin. Each command is chosen from the ledger's state, so a repeated request, or
+//! another link, continues where an interrupted one stopped.
+
+use std::sync::Arc;
+
+use licensing::command::Command;
+use licensing::id::{CustomerId, SecretHash};
+use licensing::ledger::Ledger;
+use licensing::outcome::Rejection;
+use licensing::people::{CreatePerson, NewInvitation, Role};
+use usher_node::keyed_hash::LookupKey;
+
+use super::confirmed::{Confirmed, confirmed_email};
+use super::link::LIFE;
+use super::registered::free_address;
+use super::sign_in_link::SignInLink;
+use super::unopened::{close_behind, is_unopened};
+
+/// A hash that no password has. It sets a person who signs in by link apart from one whose access was reset.
+pub(crate) const UNCHOSEN_PASSWORD: &str =
+    "$argon2id$v=19$m=19456,t=2,p=1$BBBBBBBBBBBBBBBBBBBBBA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+
+/// The next command; `None` once the person can sign in. `invitation` is random: a new person needs one.
+pub(super) fn next(
+    ledger: &Ledger,
+    lookup: &LookupKey,
+    link: &SignInLink,
+    customer: CustomerId,
+    invitation: SecretHash,
+) -> Result<Option<Command>, Rejection> {
+    let email = Arc::clone(&link.email);
+    Ok(Some(match ledger.person_by_email(&email) {
+        Some(own) if own.id == link.person && own.password.is_some() => return Ok(None),
+        Some(own) if own.id == link.person => Command::SetPassword {
+            person: own.id,
+            if_version: own.version,
+            password: UNCHOSEN_PASSWORD.into(),
+            keep: None,
+        },
+        _ if !is_unopened(ledger, customer) => return Err(Rejection::InvitationInvalid),
+        Some(other) if other.role.customer().is_none() || confirmed_email(ledger, other.id).is_some() => {
+            return Err(Rejection::InvitationInvalid);
+        }
+        Some(other) => match close_behind(ledger, other) {
+            done if done.is_empty() => free_address(ledger, lookup, other),
+            due => due.command(),
+        },
+        None if !Confirmed::is(ledger, link.person, &email) => Confirmed::record(ledger, link.person, email).command(),
+        None => Command::CreatePerson(CreatePerson {
+            id: link.person,
+            email,
+            name: Arc::clone(&ledger.customer(customer).ok_or(Rejection::InvitationInvalid)?.name),
+            role: Role::MemberAdmin(customer),
+            invitation: NewInvitation {
+                secret: invitation,
+                expires_at: ledger.at().after(LIFE),
+            },
+        }),
+    }))
+}

@@ -1,0 +1,263 @@
+//! The calls. They name a person in the body, so that no address enters the log of a proxy.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::document::DocumentKey;
+use licensing::id::DocumentId;
+use licensing::ledger::Ledger;
+use licensing::people::Role;
+use licensing::site::AT_SITE;
+use licensing::version::Feature;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
+use usher_api::http::extract::Json;
+use usher_api::http::problem::ApiError;
+use usher_api::http::text::Handle;
+use usher_licenses::catalogue::customers::with_address;
+use usher_node::documents::Transaction;
+use usher_node::personal::Whose;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::erase;
+use crate::export::PersonalData;
+use crate::records::Records;
+use crate::rows::Rows;
+use crate::subject::Subject;
+
+/// For how many addresses the notes look for other customers.
+const ADDRESSES_LOOKED_UP: usize = 20;
+
+/// The routes of this subject.
+pub fn routes() -> OpenApiRouter<Api> {
+    OpenApiRouter::default()
+        .routes(routes!(export_personal_data))
+        .routes(routes!(preview_erasure))
+        .routes(routes!(erase_personal_data))
+}
+
+/// Whose data to erase. Send one of the members.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct ErasureRequest {
+    /// The id or reference of a customer. This includes its people.
+    customer: Option<Handle>,
+    /// The id or the e-mail address of a person, who need not have an account.
+    person: Option<Handle>,
+}
+
+/// Whose data to export. Send `customer` or `person`.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct PersonalDataRequest {
+    /// The id or reference of a customer. This includes its people.
+    customer: Option<Handle>,
+    /// The id or the e-mail address of a person, who need not have an account.
+    person: Option<Handle>,
+    /// The `next_after` of the previous page.
+    #[schema(maximum = 9_007_199_254_740_991_u64)]
+    after: Option<u64>,
+}
+
+/// What an erasure removes.
+#[derive(Serialize, ToSchema)]
+struct ErasureReport {
+    /// The customer's name, or the addresses of the person.
+    name: String,
+    people: usize,
+    /// Activated computers. They lose their names, and keep working.
+    computers: usize,
+    /// Running sessions. They lose their names, and end only if their seat is named.
+    sessions: usize,
+    named_seats: usize,
+    /// Licenses whose rules are removed, or that name the person.
+    rules: usize,
+    /// Audit records of which only hashes remain.
+    audit_records: usize,
+    /// What must be done first. The erasure is refused until this is empty.
+    obstacles: Vec<String>,
+    /// What else you may have to do.
+    notes: Vec<String>,
+}
+
+async fn named(api: &Api, customer: Option<&str>, person: Option<&str>) -> Result<Subject, ApiError> {
+    api.cluster().barrier().await?;
+    match (customer, person) {
+        (Some(customer), None) => api.cluster().ledger(|ledger| Subject::customer(ledger, customer)),
+        (None, Some(person)) => Subject::person(person),
+        _ => Err(ApiError::field("customer", "send either this or `person`")),
+    }
+}
+
+/// Records a call in the audit log, with an id but never with an address.
+async fn note(
+    api: &Api,
+    caller: &Caller,
+    action: &'static str,
+    subject: &Subject,
+    whose: &Whose,
+) -> Result<(), ApiError> {
+    let id = match subject {
+        Subject::Customer(id) => Some(id.to_string()),
+        Subject::Person(_) | Subject::Address(_) => whose.people.first().map(ToString::to_string),
+    };
+    caller.check_still_in(api)?;
+    let mut transaction = Transaction::default();
+    transaction.audit(action, id.as_deref());
+    erase::apply(api, caller.one_of_many(api, transaction.command())).await
+}
+
+/// Get everything that is stored about a customer or a person. The audit log records it. The call reads the whole audit log.
+#[utoipa::path(
+    post, path = "/personal-data/export", tag = "people", security(("api_token" = [])), request_body = PersonalDataRequest,
+    responses((status = 200, description = "A page of the data.", body = PersonalData)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
+)]
+async fn export_personal_data(
+    State(api): State<Api>,
+    caller: Caller,
+    request: Json<PersonalDataRequest>,
+) -> Result<Answer<PersonalData>, ApiError> {
+    let PersonalDataRequest {
+        customer,
+        person,
+        after,
+    } = request.value;
+    let subject = named(&api, customer.as_deref(), person.as_deref()).await?;
+    let whose = subject.whose(&api).await?;
+    if after.is_none() {
+        note(&api, &caller, "export_personal_data", &subject, &whose).await?;
+    }
+    PersonalData::of(&api, &whose, after).await.map(Answer)
+}
+
+/// Show what an erasure would remove, and what is in its way. Nothing is changed.
+#[utoipa::path(
+    post, path = "/personal-data/preview", tag = "people", security(("api_token" = [])), request_body = ErasureRequest,
+    responses((status = 200, description = "What would be erased.", body = ErasureReport)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
+)]
+async fn preview_erasure(
+    State(api): State<Api>,
+    _: Caller,
+    request: Json<ErasureRequest>,
+) -> Result<Answer<ErasureReport>, ApiError> {
+    erasure(api, None, request.value).await
+}
+
+/// Erase the names, addresses, host names and reasons of a customer or a person, on every node. This cannot be undone. Licenses
+/// and amounts stay. If the call fails, repeat it.
+#[utoipa::path(
+    post, path = "/personal-data/erase", tag = "people", security(("api_token" = [])), request_body = ErasureRequest,
+    responses((status = 200, description = "What was erased.", body = ErasureReport)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
+)]
+async fn erase_personal_data(
+    State(api): State<Api>,
+    caller: Caller,
+    request: Json<ErasureRequest>,
+) -> Result<Answer<ErasureReport>, ApiError> {
+    // It continues if the caller or a proxy gives up.
+    let erasing = tokio::spawn(erasure(api, Some(caller), request.value));
+    erasing.await.map_err(ApiError::internal)?
+}
+
+/// Without a caller, it only reports.
+async fn erasure(api: Api, caller: Option<Caller>, request: ErasureRequest) -> Result<Answer<ErasureReport>, ApiError> {
+    let subject = named(&api, request.customer.as_deref(), request.person.as_deref()).await?;
+    let field = request.person.map_or("customer", |_| "person");
+    api.require(Feature::Erasure, field)?;
+    let whose = subject.whose(&api).await?;
+    let mut records = Records::new(&whose);
+    records.read(&api, |_| false).await?;
+    let rows = Rows::of(&api, &whose, &records).await;
+    let name = match subject {
+        Subject::Customer(id) => rows
+            .customers
+            .iter()
+            .find(|row| row.id == id)
+            .map(|row| row.name.to_string()),
+        Subject::Person(_) | Subject::Address(_) => None,
+    };
+    let report = ErasureReport {
+        name: name.unwrap_or_else(|| Vec::from_iter(whose.addresses.clone()).join(", ")),
+        people: rows.people.len(),
+        computers: rows.activations.len(),
+        sessions: rows.sessions.len(),
+        named_seats: rows.assignments.len(),
+        rules: rows.rules.len(),
+        audit_records: records.indexes.len(),
+        obstacles: obstacles(&api, &whose, &rows).await,
+        notes: notes(&api, &whose).await?,
+    };
+    if let Some(caller) = caller {
+        if !report.obstacles.is_empty() {
+            return Err(ApiError::new(Code::Conflict, report.obstacles.join(" ")));
+        }
+        note(&api, &caller, "erase_personal_data", &subject, &whose).await?;
+        erase::run(&api, &caller, &whose, rows, records).await?;
+    }
+    Ok(Answer(report))
+}
+
+async fn obstacles(api: &Api, whose: &Whose, rows: &Rows) -> Vec<String> {
+    let running = usher_billing::api::running_subscriptions(api, &whose.customers)
+        .await
+        .into_iter();
+    let mut found: Vec<_> = running
+        .map(|id| format!("The subscription {id} is running. Cancel it, and wait until it has ended."))
+        .collect();
+    for license in &whose.licenses {
+        let id = DocumentId::from_bytes(*license.as_bytes());
+        let key = DocumentKey {
+            collection: AT_SITE,
+            id,
+        };
+        if api.cluster().ledger(|ledger| ledger.document(key).is_some()) {
+            found.push(format!(
+                "The license {license} is granted to a site. Remove the site first."
+            ));
+        }
+    }
+    for seat in &rows.assignments {
+        let is_borrowed = |ledger: &Ledger| {
+            let mut loans = ledger.loans_of(seat.license, None);
+            loans.any(|loan| {
+                ledger
+                    .session(loan.session)
+                    .is_some_and(|session| session.holder == seat.holder)
+            })
+        };
+        if api.cluster().ledger(is_borrowed) {
+            let license = seat.license;
+            found.push(format!(
+                "A named seat of {license} is borrowed. Have it returned, or write it off."
+            ));
+        }
+    }
+    if rows.people.iter().any(|(person, ..)| person.role == Role::Owner) {
+        found.push("An owner cannot be erased. Give them another role first.".to_owned());
+    }
+    let (missing, own) = (api.cluster().audit_missing(), api.cluster().history().audit_missing());
+    if missing.values().any(|other| *other < own) {
+        found.push("This node is still fetching audit records. Use another node, or try again later.".to_owned());
+    }
+    found
+}
+
+async fn notes(api: &Api, whose: &Whose) -> Result<Vec<String>, ApiError> {
+    let mut notes = Vec::new();
+    for address in whose.addresses.iter().take(ADDRESSES_LOOKED_UP) {
+        let others = with_address(api, address, |_, id| !whose.customers.contains(&id))
+            .await?
+            .into_iter();
+        notes.extend(others.map(|id| format!("The customer {id} has the address {address} too, and keeps it.")));
+    }
+    if usher_billing::api::sales_of(api, &whose.customers).await != (Vec::new(), Vec::new()) {
+        notes.push("Stripe keeps its customer, payments and invoices.".to_owned());
+    }
+    Ok(notes)
+}

@@ -1,0 +1,191 @@
+//! The steps of an erasure. Each can be repeated, so a second call finishes an interrupted one.
+//!
+//! Rows come first, so that nothing adds records meanwhile. The records come last, and the newest first, because the oldest ones
+//! show who is meant.
+
+use std::sync::Arc;
+
+use futures::future::try_join_all;
+use licensing::catalogue::{LicenseStatus, UpdateCustomer};
+use licensing::command::{Command, Proposal};
+use licensing::erasure::{ERASED_CUSTOMER, Erase, Personal, RECORDS_MAX};
+use licensing::ledger::Ledger;
+use licensing::outcome::{Outcome, Rejection};
+use licensing::seat::ENDED_AT_ONCE_MAX;
+use licensing::sharing::{LicenseRules, Rules, Subject};
+use licensing::site::NOT_GRANTED;
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::problem::ApiError;
+use usher_billing::wanted::Block;
+use usher_node::personal::Whose;
+use usher_people::sign_up;
+
+use crate::records::{Records, erased_address};
+use crate::rows::{Rows, is_named};
+
+/// The commands that are under way together.
+const COMMANDS_AT_ONCE: usize = 16;
+
+/// Removes the data in `rows` and `records`, and in the documents.
+pub(crate) async fn run(
+    api: &Api,
+    caller: &Caller,
+    whose: &Whose,
+    rows: Rows,
+    mut records: Records<'_>,
+) -> Result<(), ApiError> {
+    let worker = api.worker();
+    for (person, ..) in &rows.people {
+        sign_up::unopened::note_leaving(api, person).await?;
+    }
+    let propose = |command| apply(api, caller.one_of_many(api, command));
+    // Without their names, the sessions that the changes end leave records without them.
+    for command in blanking(&api.cluster().ledger(|ledger| texts(ledger, &rows, &records))) {
+        propose(command).await?;
+    }
+    for some in changes(api, whose, &rows, &records).chunks(COMMANDS_AT_ONCE) {
+        try_join_all(some.iter().cloned().map(propose)).await?;
+    }
+    api.cluster().barrier().await?;
+    sign_up::personal::erase(&worker, whose).await?;
+    usher_notices::personal::erase(&worker, whose).await?;
+    records.read(api, |_| false).await?;
+    for command in hiding(&records.indexes) {
+        propose(command).await?;
+    }
+    // A node purges its log up to the last of these commands, and so also of what this erasure has changed.
+    propose(Command::Erase(Box::default())).await?;
+    api.cluster().barrier().await?;
+    api.cluster()
+        .latest_history()
+        .await
+        .map(drop)
+        .map_err(ApiError::internal)
+}
+
+/// A row that is gone by now needs no change.
+pub(crate) async fn apply(api: &Api, proposal: Proposal) -> Result<(), ApiError> {
+    match api.propose(proposal).await?.outcome {
+        Outcome::Rejected(Rejection::NotFound { .. }) => Ok(()),
+        Outcome::Rejected(rejection) => Err(rejection.into()),
+        _ => Ok(()),
+    }
+}
+
+pub(crate) fn blanking(rows: &[Personal]) -> Vec<Command> {
+    let erase = |rows: &[Personal]| Erase {
+        rows: rows.to_vec(),
+        ..Erase::default()
+    };
+    rows.chunks(ENDED_AT_ONCE_MAX)
+        .map(|rows| Command::Erase(Box::new(erase(rows))))
+        .collect()
+}
+
+pub(crate) fn hiding(indexes: &[u64]) -> Vec<Command> {
+    let erase = |records: &[u64]| Erase {
+        records: records.into(),
+        ..Erase::default()
+    };
+    indexes
+        .rchunks(RECORDS_MAX)
+        .map(|records| Command::Erase(Box::new(erase(records))))
+        .collect()
+}
+
+/// The texts that only an erasure can remove.
+fn texts(ledger: &Ledger, rows: &Rows, records: &Records<'_>) -> Vec<Personal> {
+    // usher recognises its own suspensions by their reasons.
+    let own = [
+        Block::Disputed.reason(),
+        Block::Paused.reason(),
+        Block::Refunded.reason(),
+        NOT_GRANTED,
+    ];
+    let reasons = rows.licenses.iter().filter(|license| match &license.status {
+        LicenseStatus::Active => false,
+        LicenseStatus::Suspended { reason } | LicenseStatus::Revoked { reason } => !own.contains(&&**reason),
+    });
+    let unused = rows.rules.iter().filter(|row| !ledger.uses_rules(row.license));
+    let live = rows.sessions.iter().map(|(session, _)| session.no);
+    let ghosts = rows
+        .holdings
+        .iter()
+        .map(|row| row.session)
+        .filter(|no| ledger.session(*no).is_none());
+    let ended = records
+        .sessions
+        .iter()
+        .copied()
+        .filter(|no| ledger.ended_session(*no).is_some());
+    (reasons.map(|license| Personal::Reason(license.id)))
+        .chain(unused.map(|row| Personal::UnusedRules(row.license)))
+        .chain(live.chain(ghosts).chain(ended).map(Personal::Session))
+        .chain(
+            rows.activations
+                .iter()
+                .map(|row| Personal::Activation(row.license, row.no)),
+        )
+        .chain(records.tokens.iter().copied().map(Personal::ApiToken))
+        .chain(records.texts.iter().copied().map(Personal::Answers))
+        .collect()
+}
+
+/// The ordinary changes, which the audit log and the webhooks report.
+fn changes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> Vec<Command> {
+    let customers = rows.customers.iter().map(|row| {
+        Command::UpdateCustomer(UpdateCustomer {
+            id: row.id,
+            if_version: None,
+            name: Some(ERASED_CUSTOMER.into()),
+            email: Some(None),
+            reference: Some(None),
+        })
+    });
+    let people = rows.people.iter().map(|(row, ..)| Command::RemovePerson {
+        id: row.id,
+        if_version: None,
+    });
+    let providers = rows.providers.iter().map(|row| Command::RemoveIdentityProvider {
+        id: row.id,
+        if_version: None,
+    });
+    let seats = rows.assignments.iter().map(|row| Command::UnassignSeat {
+        license: row.license,
+        holder: row.holder,
+        email: erased_address(0).into(),
+    });
+    let used = rows
+        .rules
+        .iter()
+        .filter(|row| api.cluster().ledger(|ledger| ledger.uses_rules(row.license)));
+    let rules = used.map(|row| Command::SetRules {
+        license: row.license,
+        if_version: Some(row.version),
+        rules: Arc::new(rules_without(whose, row)),
+    });
+    customers
+        .chain(people)
+        .chain(providers)
+        .chain(records.tokens.iter().map(|id| Command::RevokeApiToken { id: *id }))
+        .chain(rows.tickets.iter().map(|row| Command::LeaveQueue { ticket: row.no }))
+        .chain(seats)
+        .chain(rules)
+        .collect()
+}
+
+/// A customer's rules are removed. In place of a person, a rule gets an address that matches nobody, so it stays valid.
+fn rules_without(whose: &Whose, row: &LicenseRules) -> Rules {
+    if !whose.customers.is_empty() {
+        return Rules::default();
+    }
+    let mut rules = Rules::clone(&row.rules);
+    let members = rules.groups.iter_mut().map(|group| &mut group.members);
+    let subjects = rules.rules.iter_mut().map(|rule| &mut rule.subjects).chain(members);
+    let named = subjects.flatten().flatten().filter(|subject| is_named(whose, subject));
+    for (number, subject) in (u64::from(row.version) * 10_000..).zip(named) {
+        *subject = Subject::User(erased_address(number).into());
+    }
+    rules
+}

@@ -1,0 +1,14 @@
+//! Exports and erases the personal data of one customer or person. docs/manage/personal-data.md lists that data.
+//!
+//! Reading order: `subject` (who is meant), `records` and `rows` (what is stored about them), `export`, `erase`, `api`, `trials`.
+
+mod api;
+mod erase;
+mod export;
+mod records;
+mod rows;
+mod scan;
+mod subject;
+pub mod trials;
+
+pub use api::routes;

@@ -1,0 +1,147 @@
+//! The rows of the ledger that have the personal data of a customer or a person.
+
+use std::collections::BTreeSet;
+
+use licensing::activation::Activation;
+use licensing::catalogue::{Customer, License};
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::people::{Identity, IdentityProvider, Login, Person, User};
+use licensing::seat::{Assignment, Session};
+use licensing::sharing::{Holding, LicenseRules, Rules, Subject, Ticket};
+use usher_api::Api;
+use usher_api::http::page::ROWS_PER_LOCK;
+use usher_node::personal::Whose;
+
+use crate::records::{Records, is_person, is_requester};
+
+/// Copies of their rows.
+#[derive(Default)]
+pub(crate) struct Rows {
+    pub(crate) customers: Vec<Customer>,
+    pub(crate) people: Vec<(Person, Vec<Login>, Vec<Identity>)>,
+    pub(crate) providers: Vec<IdentityProvider>,
+    pub(crate) licenses: Vec<License>,
+    pub(crate) activations: Vec<Activation>,
+    pub(crate) sessions: Vec<(Session, Option<User>)>,
+    pub(crate) holdings: Vec<Holding>,
+    pub(crate) tickets: Vec<Ticket>,
+    pub(crate) assignments: Vec<Assignment>,
+    /// Those of a customer, or those that name a person.
+    pub(crate) rules: Vec<LicenseRules>,
+}
+
+/// Reads a long list, a part each time that the ledger is locked. `after` gets the last item.
+pub(crate) async fn all<T>(api: &Api, after: impl Fn(&Ledger, Option<&T>) -> Vec<T>) -> Vec<T> {
+    let mut found = Vec::new();
+    loop {
+        let more = api.cluster().ledger(|ledger| after(ledger, found.last()));
+        let is_last = more.len() < ROWS_PER_LOCK;
+        found.extend(more);
+        if is_last {
+            return found;
+        }
+        tokio::task::yield_now().await;
+    }
+}
+
+pub(crate) fn part<'a, T: Clone + 'a>(rows: impl Iterator<Item = &'a T>) -> Vec<T> {
+    rows.take(ROWS_PER_LOCK).cloned().collect()
+}
+
+pub(crate) async fn activations(api: &Api, license: LicenseId) -> Vec<Activation> {
+    all(api, |ledger, last: Option<&Activation>| {
+        part(ledger.activations_of(license, last.map(|row| row.no)))
+    })
+    .await
+}
+
+impl Rows {
+    pub(crate) async fn of(api: &Api, whose: &Whose, records: &Records<'_>) -> Self {
+        let mut rows = Self::default();
+        for id in &whose.customers {
+            api.cluster().ledger(|ledger| {
+                rows.customers.extend(ledger.customer(*id).cloned());
+                rows.providers.extend(ledger.providers_of(*id).cloned());
+            });
+        }
+        for id in &whose.people {
+            rows.people.extend(api.cluster().ledger(|ledger| {
+                let (logins, accounts) = (ledger.logins_of(*id).cloned(), ledger.identities_of(*id).cloned());
+                Some((ledger.person(*id)?.clone(), logins.collect(), accounts.collect()))
+            }));
+        }
+        let mut sessions = records.sessions.clone();
+        for id in &whose.licenses {
+            rows.add_license(api, *id).await;
+            let numbers = all(api, |ledger, last| {
+                ledger
+                    .session_numbers_of(*id, last.copied())
+                    .take(ROWS_PER_LOCK)
+                    .collect()
+            });
+            sessions.extend(numbers.await.into_iter().map(|(_, no)| no));
+            sessions.extend(
+                api.cluster()
+                    .ledger(|ledger| ledger.holdings_of(*id).map(|row| row.session).collect::<Vec<_>>()),
+            );
+        }
+        for no in sessions {
+            api.cluster().ledger(|ledger| {
+                let session = ledger.session(no).cloned();
+                rows.sessions
+                    .extend(session.map(|session| (session, ledger.user_of(no).cloned())));
+                rows.holdings.extend(ledger.holding(no).cloned());
+            });
+            tokio::task::coop::consume_budget().await;
+        }
+        if whose.customers.is_empty() {
+            rows.add_mentions(api, whose).await;
+        }
+        rows
+    }
+
+    async fn add_license(&mut self, api: &Api, id: LicenseId) {
+        api.cluster().ledger(|ledger| {
+            self.licenses.extend(ledger.license(id).cloned());
+            self.tickets.extend(ledger.tickets_of(id).cloned());
+            let rules = ledger.rules(id).filter(|row| *row.rules != Rules::default());
+            self.rules.extend(rules.cloned());
+        });
+        self.activations.extend(activations(api, id).await);
+        let assignments = all(api, |ledger, last: Option<&Assignment>| {
+            part(ledger.assignments_of(id, last.map(|row| row.holder)))
+        });
+        self.assignments.extend(assignments.await);
+    }
+
+    /// A person can have a seat, wait, or be named in the rules of any license.
+    async fn add_mentions(&mut self, api: &Api, whose: &Whose) {
+        let licenses = all(api, |ledger, last: Option<&LicenseId>| {
+            let ids = ledger.licenses(last.copied()).map(|license| license.id);
+            ids.take(ROWS_PER_LOCK).collect()
+        });
+        for id in licenses.await {
+            api.cluster().ledger(|ledger| {
+                let addresses = whose.addresses.iter().filter(|_| ledger.assigned(id) > 0);
+                let holders: BTreeSet<_> = addresses.map(|it| api.lookup().address_holder(id, it)).collect();
+                self.assignments.extend(
+                    holders
+                        .into_iter()
+                        .filter_map(|holder| ledger.assignment(id, holder).cloned()),
+                );
+                let tickets = ledger
+                    .tickets_of(id)
+                    .filter(|it| is_requester(whose, &it.demand.requester));
+                self.tickets.extend(tickets.cloned());
+                let names_them = |row: &&LicenseRules| row.rules.subjects().any(|subject| is_named(whose, subject));
+                self.rules.extend(ledger.rules(id).filter(names_them).cloned());
+            });
+            tokio::task::coop::consume_budget().await;
+        }
+    }
+}
+
+pub(crate) fn is_named(whose: &Whose, subject: &Subject) -> bool {
+    matches!(subject, Subject::User(address) if is_person(whose, address))
+}

@@ -1,0 +1,163 @@
+//! Who is meant by a request. The ledger knows only the present, so removed people and earlier addresses come from the history.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+
+use licensing::audit::{AuditEvent, LeafV1};
+use licensing::command::Command;
+use licensing::id::{CustomerId, PersonId};
+use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
+use licensing::people::is_email;
+use usher_api::Api;
+use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
+use usher_licenses::catalogue::customers::customer_id;
+use usher_node::personal::Whose;
+
+use crate::scan::scan;
+
+/// The one whose data is asked for.
+#[derive(Debug, Clone)]
+pub(crate) enum Subject {
+    Customer(CustomerId),
+    Person(PersonId),
+    /// It need not have an account: it can have a named seat, or come from a user token.
+    Address(String),
+}
+
+/// What the history says about a person.
+#[derive(Default)]
+struct Account {
+    /// The oldest first.
+    addresses: Vec<String>,
+    /// Their last customer.
+    customer: Option<CustomerId>,
+}
+
+#[derive(Default)]
+struct Accounts {
+    all: BTreeMap<PersonId, Account>,
+    /// The person whom the next record signs in for the first time.
+    linked: Option<PersonId>,
+    /// The contact addresses of the subject's customers.
+    contacts: BTreeSet<String>,
+}
+
+impl Accounts {
+    fn note(&mut self, id: PersonId, address: Option<&str>) -> &mut Account {
+        let account = self.all.entry(id).or_default();
+        account.addresses.extend(address.map(str::to_lowercase));
+        account
+    }
+
+    fn read(&mut self, leaf: &LeafV1, customers: &BTreeSet<CustomerId>) {
+        let linked = self.linked.take();
+        match &leaf.event {
+            AuditEvent::Linked { person, customer, .. } => {
+                let account = self.note(*person, None);
+                account.customer = customer.or(account.customer);
+                self.linked = Some(*person);
+            }
+            AuditEvent::Changed { command } => match command {
+                Command::CreatePerson(new) => self.note(new.id, Some(&new.email)).customer = new.role.customer(),
+                Command::UpdatePerson(new) => {
+                    let account = self.note(new.id, new.email.as_deref());
+                    account.customer = new.role.map_or(account.customer, |role| role.customer());
+                }
+                Command::AcceptInvitation(accept) => _ = self.note(accept.person, accept.email.as_deref()),
+                Command::SignInByProvider(sign_in) => _ = linked.map(|id| self.note(id, sign_in.email.as_deref())),
+                Command::CreateCustomer(new) if customers.contains(&new.id) => {
+                    self.contacts.extend(new.email.as_deref().map(str::to_lowercase));
+                }
+                Command::UpdateCustomer(new) if customers.contains(&new.id) => {
+                    self.contacts
+                        .extend(new.email.iter().flatten().map(|it| it.to_lowercase()));
+                }
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+}
+
+impl Subject {
+    pub(crate) fn customer(ledger: &Ledger, text: &str) -> Result<Self, ApiError> {
+        customer_id(ledger, text)
+            .map(Self::Customer)
+            .ok_or_else(|| not_found(Kind::Customer))
+    }
+
+    pub(crate) fn person(text: &str) -> Result<Self, ApiError> {
+        match text.parse() {
+            Ok(id) => Ok(Self::Person(id)),
+            Err(_) if is_email(text) => Ok(Self::Address(text.to_lowercase())),
+            Err(_) => Err(ApiError::field(
+                "person",
+                "expected the id of a person, or an e-mail address",
+            )),
+        }
+    }
+
+    /// Everything by which their data is recognised.
+    pub(crate) async fn whose(&self, api: &Api) -> Result<Whose, ApiError> {
+        let mut whose = Whose::default();
+        if let Self::Customer(id) = self {
+            whose.customers = usher_people::sign_up::unopened::with_merged(api.cluster(), *id);
+        }
+        let mut accounts = Accounts::default();
+        scan(api, 0, |_, leaf| {
+            accounts.read(leaf, &whose.customers);
+            ControlFlow::Continue(())
+        })
+        .await?;
+        let is_meant = |id: PersonId, account: &Account| match self {
+            Self::Customer(_) => account
+                .customer
+                .is_some_and(|customer| whose.customers.contains(&customer)),
+            Self::Person(wanted) => id == *wanted,
+            Self::Address(wanted) => account.addresses.last() == Some(wanted),
+        };
+        accounts.all.retain(|id, account| is_meant(*id, account));
+        api.cluster().ledger(|ledger| self.add_present(ledger, &mut whose));
+        if matches!(self, Self::Person(_)) && whose.people.is_empty() && accounts.all.is_empty() {
+            return Err(not_found(Kind::Person));
+        }
+        whose.people.extend(accounts.all.keys());
+        // Another person may have one of their earlier addresses now.
+        let is_others = |address: &str| {
+            let holder = api.cluster().ledger(|ledger| Some(ledger.person_by_email(address)?.id));
+            holder.is_some_and(|holder| !whose.people.contains(&holder))
+        };
+        let earlier = accounts.all.into_values().flat_map(|account| account.addresses);
+        let earlier: Vec<_> = earlier
+            .chain(accounts.contacts)
+            .filter(|address| !is_others(address))
+            .collect();
+        whose.addresses.extend(earlier);
+        Ok(whose)
+    }
+
+    fn add_present(&self, ledger: &Ledger, whose: &mut Whose) {
+        let people: Vec<_> = match self {
+            Self::Customer(_) => whose.customers.iter().flat_map(|id| ledger.people_of(*id)).collect(),
+            Self::Person(id) => ledger.person(*id).into_iter().collect(),
+            Self::Address(address) => {
+                whose.addresses.insert(address.clone());
+                ledger.person_by_email(address).into_iter().collect()
+            }
+        };
+        for person in people {
+            whose.people.insert(person.id);
+            let verified = ledger.identities_of(person.id).map(|identity| &identity.email);
+            whose
+                .addresses
+                .extend(verified.chain([&person.email]).map(|it| it.to_lowercase()));
+        }
+        whose.licenses = whose
+            .customers
+            .iter()
+            .flat_map(|id| ledger.license_ids_of(*id))
+            .collect();
+    }
+}

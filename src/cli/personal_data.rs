@@ -1,0 +1,81 @@
+//! `export` and `erase` of `usher customer` and `usher person`.
+
+use std::time::Duration;
+
+use anyhow::anyhow;
+use serde_json::Value;
+
+use super::Answered;
+use super::output::{Output, json_text, remark, write_out};
+use super::resource::{Kind, cell, text};
+use crate::client::{Call, Client};
+
+/// Each call reads the whole audit log.
+const WITHIN: Duration = Duration::from_secs(3_600);
+
+const REPORT: Kind = Kind {
+    path: "",
+    columns: &[],
+    lines: &[
+        ("data of", |item| cell(item, "/name")),
+        ("people", |item| cell(item, "/people")),
+        ("computers", |item| cell(item, "/computers")),
+        ("sessions", |item| cell(item, "/sessions")),
+        ("named seats", |item| cell(item, "/named_seats")),
+        ("rules", |item| cell(item, "/rules")),
+        ("audit records", |item| cell(item, "/audit_records")),
+    ],
+    order: |_| String::new(),
+    none: "",
+};
+
+/// `whose` names a customer or a person.
+pub(super) async fn export(client: &Client, mut whose: Value) -> Answered {
+    let read = async |whose: &Value| {
+        client
+            .call(Call::post("/personal-data/export", whose).within(WITHIN))
+            .await
+    };
+    let mut data = read(&whose).await?;
+    let mut records = Vec::new();
+    let mut take = |page: &mut Value| {
+        records.append(page["audit_records"].as_array_mut()?);
+        page.as_object_mut()?.remove("next_after").filter(Value::is_number)
+    };
+    let mut next = take(&mut data);
+    while let Some(after) = next {
+        remark(&format!("Read the audit log up to record {after}."));
+        whose["after"] = after;
+        next = take(&mut read(&whose).await?);
+    }
+    data["audit_records"] = records.into();
+    Ok(write_out(&json_text(&data))?)
+}
+
+pub(super) async fn erase(client: &Client, output: Output, whose: &Value, is_confirmed: bool) -> Answered {
+    let path = if is_confirmed {
+        "/personal-data/erase"
+    } else {
+        "/personal-data/preview"
+    };
+    let report = client.call(Call::post(path, whose).within(WITHIN)).await?;
+    let lines = |member: &str| -> Vec<_> {
+        let items = report[member].as_array().into_iter().flatten();
+        items.map(|line| text(line, "")).collect()
+    };
+    let (obstacles, mut notes) = (lines("obstacles"), lines("notes"));
+    notes.insert(
+        0,
+        match (is_confirmed, obstacles.is_empty()) {
+            (true, _) => "The data is erased. Earlier backups still have it; see `usher manual personal-data`.",
+            (false, true) => "Nothing was changed. Add --yes to erase this data; that cannot be undone.",
+            (false, false) => "Nothing was changed.",
+        }
+        .to_owned(),
+    );
+    REPORT.show_with(output, &report, &format!("\n{}\n", notes.join("\n")))?;
+    if obstacles.is_empty() {
+        return Ok(());
+    }
+    Err(anyhow!("this data cannot be erased yet. {}", obstacles.join(" ")).into())
+}

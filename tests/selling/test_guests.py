@@ -1,0 +1,271 @@
+"""Buying without an account, and the mailed link that opens a purchase afterwards."""
+
+import json
+import os
+import random
+from pathlib import Path
+
+import pytest
+from usher_kit import Client, command, until
+
+from .guests import Guest, buy, licenses, link, sign_in
+from .relay import Relay
+from .servers import PASSWORD, OneNode
+from .stand_in import Stripe
+from .test_billing_one_time import add_plan
+from .vendor import Vendor, acquire, sign_up
+
+ANN = "ann@home.example"
+
+
+@pytest.fixture
+def vendor(usher: OneNode, stripe: Stripe, relay: Relay) -> Vendor:
+    return Vendor.live(usher, stripe, relay)
+
+
+def offer_home(vendor: Vendor, **terms: object) -> str:
+    add_plan(vendor.usher, "home", **(terms or {"seat": "activation"}))
+    return vendor.offer("home", kind="one_time", prices=[vendor.stripe.add_price("Home", 4900, "once")])
+
+
+def preview(usher: Client, secret: str) -> dict:
+    return dict(usher.anonymous().must("POST", "/sign-in/link/preview", {"secret": secret}))
+
+
+def claim(usher: Client, secret: str) -> None:
+    shown = preview(usher, secret)
+    wanted = {"account": shown["account"]["id"], "purchases": [each["id"] for each in shown["purchases"]]}
+    usher.anonymous().must("POST", "/sign-in/link/claim", {"secret": secret, **wanted})
+
+
+def sent_links(usher: OneNode, relay: Relay, vendor: Vendor) -> set[str]:
+    """The addresses that got a link. That of a new buyer shows that the earlier requests are done."""
+    last = f"last{len(relay.mails)}@home.example"
+    buy(vendor, last, plan_id=vendor.pro, price=vendor.monthly)
+    link(usher, relay, last)
+    return {mail["to"] for mail in usher.must("GET", "/mails?kind=sign_in")["items"] if "last" not in mail["to"]}
+
+
+def test_only_the_browser_of_a_purchase_gets_its_key(vendor: Vendor, usher: OneNode, relay: Relay) -> None:
+    home, customers = offer_home(vendor), len(usher.must("GET", "/customers")["items"])
+    other = usher.anonymous()
+    unpaid = other.must("POST", "/shop/purchases", {"plan_id": home})["id"]
+    assert other.must("POST", f"/shop/purchases/{unpaid}/complete")["status"] == "checkout"
+    assert len(usher.must("GET", "/customers")["items"]) == customers
+    assert "currency" not in next(
+        call.form for call in vendor.stripe.requests if call.path == "/v1/checkout/sessions" and call.method == "POST"
+    )
+
+    ann = buy(vendor, "Ann@Home.example", "Ann\u202e Lee", plan_id=home)
+    assert (ann.result["license"]["includes"], acquire(usher, ann.key)) == ("3 computers", "granted")
+    assert ann.key in relay.text(ANN)
+    path = f"/shop/purchases/{ann.purchase}/complete"
+    assert [each.call("POST", path).status for each in (other, usher.anonymous())] == [404, 404]
+    assert (
+        ann.browser.call("GET", "/me").status,
+        ann.browser.call("POST", path, sec_fetch_site="cross-site").status,
+    ) == (401, 403)
+
+    portal = sign_in(usher, link(usher, relay, ANN))
+    me = portal.must("GET", "/me")
+    assert (me["role"], me["name"], me["by_link_only"], licenses(portal)) == (
+        "member-admin",
+        "Ann  Lee",
+        True,
+        {ann.license},
+    )
+    assert licenses(sign_in(usher, link(usher, relay, ANN))) == {ann.license}
+    assert "/receipt/" in portal.must("GET", f"/billing/payments/{ann.purchase}/receipt")["receipt_url"]
+    assert vendor.admin().call("GET", f"/billing/payments/{ann.purchase}/receipt").status == 404
+    portal.must("POST", f"/licenses/{ann.license}/rotate-key", {})
+    assert ann.browser.must("POST", path)["license"] is None
+    assert 429 in [other.call("POST", "/shop/purchases", {"plan_id": home}).status for _ in range(25)]
+
+
+def test_a_guest_subscribes_gets_a_named_seat_and_later_a_password(
+    vendor: Vendor, usher: OneNode, relay: Relay
+) -> None:
+    add_plan(usher, "named", holder="named_user")
+    plan = vendor.offer("named", kind="subscription", prices=[vendor.stripe.add_price("Named", 900)])
+    usher.must("PATCH", "/billing/settings", {"automatic_tax": True})
+    ann = buy(vendor, ANN, plan_id=plan, seats=2)
+    until(lambda: usher.must("GET", f"/licenses/{ann.license}/assignments")["items"], "the seat of the buyer")
+    portal = sign_in(usher, link(usher, relay, ANN))
+    assert portal.must("GET", f"/licenses/{ann.license}/billing")["subscription"]["seats"] == 2
+    portal.must("POST", "/password-reset", {"email": ANN})
+    mail = until(lambda: [text for text in relay.texts(ANN) if "/reset-password#" in text], "the link")[0]
+    portal.must("POST", "/password-reset/finish", {"secret": mail.split("#")[1].split()[0], "password": PASSWORD})
+    assert "by_link_only" not in portal.must("POST", "/logins", {"email": ANN, "password": PASSWORD})
+
+
+def test_a_link_carries_a_discount_code(vendor: Vendor, usher: OneNode, stripe: Stripe) -> None:
+    home = offer_home(vendor)
+    stripe.add_promotion_code("LAUNCH", 20)
+    stripe.add_promotion_code("OTHER", 20, product="prod_other")
+
+    def refused(code: str) -> str:
+        return str(usher.anonymous().call("POST", "/shop/purchases", {"plan_id": home, "code": code}).body["detail"])
+
+    assert "unknown" in refused("LAUNCH")
+    usher.must("PATCH", "/billing/settings", {"promotion_codes": True})
+    assert "unknown" in refused("GUESS") and "does not apply" in refused("OTHER")
+    assert usher.must("GET", "/billing/settings")["last_refusal"] is None
+    ann = buy(vendor, ANN, plan_id=home, code="launch")
+    assert stripe.call("GET", f"/v1/charges/{ann.charge}")["amount"] == 3920
+    signed_in = vendor.admin().must("POST", "/billing/purchases", {"plan_id": home, "code": "LAUNCH"})["id"]
+    assert stripe.call("GET", f"/v1/checkout/sessions/{signed_in}")["amount_total"] == 3920
+
+
+def test_in_test_mode_only_staff_buy_and_going_live_revokes(
+    binary: Path, usher: OneNode, stripe: Stripe, relay: Relay
+) -> None:
+    tested = Vendor(usher, stripe)
+    order, staff = {"plan_id": offer_home(tested)}, usher.person("olga@vendor.example", "operator")
+    assert staff.call("POST", "/shop/test-purchases", order).status == 400, "without mail"
+    usher.must("PUT", "/mail/settings", relay.settings())
+    assert [
+        usher.anonymous().call("POST", f"/shop/{path}", order).status for path in ("purchases", "test-purchases")
+    ] == [403, 401]
+    purchase = staff.must("POST", "/shop/test-purchases", order)["id"]
+    stripe.enter_details(purchase, ANN)
+    stripe.pay_checkout(purchase)
+    test = staff.must("POST", f"/shop/purchases/{purchase}/complete")["license"]
+    tested.settle()
+
+    live = Vendor.live(usher, stripe, relay)
+    real = buy(live, ANN, plan_id=live.pro, price=live.monthly)
+    revoke = [binary, "billing", "revoke-test-licenses", f"--url={usher.url}", f"--token={usher.token}"]
+    assert (command(*revoke)["licenses"], acquire(usher, test["key"])) == ([test["id"]], "granted")
+    command(*revoke, "--yes")
+    assert [acquire(usher, key) for key in (test["key"], real.key)] == ["LICENSE_REVOKED", "granted"]
+
+
+def test_a_fresh_link_adds_purchases_to_a_team(vendor: Vendor, usher: OneNode, stripe: Stripe, relay: Relay) -> None:
+    ann = sign_up(usher, relay, ANN)
+    ann.must("POST", "/people", {"email": "boss@home.example", "name": "Boss", "role": "member-admin"})
+    once, monthly = (
+        buy(vendor, ANN, plan_id=offer_home(vendor)),
+        buy(vendor, ANN, plan_id=vendor.pro, price=vendor.monthly),
+    )
+    assert licenses(ann) == set()
+    secret = link(usher, relay, ANN)
+    shown = preview(usher, secret)
+    assert (shown["other_admins"], len(shown["purchases"])) == (["boss@home.example"], 2)
+    foreign = {"secret": secret, "account": shown["account"]["id"], "purchases": [vendor.customer()]}
+    assert usher.anonymous().call("POST", "/sign-in/link/claim", foreign).status == 409
+    claim(usher, secret)
+    vendor.settle()
+    assert licenses(ann) == {once.license, monthly.license}
+    assert [each["id"] for each in ann.must("GET", "/billing/payments")["items"]] == [once.purchase]
+    assert ann.must("GET", f"/licenses/{monthly.license}/billing")["can_cancel"]
+    visit = ann.must("POST", "/billing/portal", {"license_id": monthly.license})["url"].rsplit("/")[-1]
+    assert stripe.store.objects[visit]["customer"] == stripe.store.objects[monthly.charge]["customer"]
+    assert once.browser.must("POST", f"/shop/purchases/{once.purchase}/complete")["license"] is None
+    stripe.call("POST", "/v1/refunds", {"charge": once.charge})
+    vendor.settle()
+    assert [acquire(usher, each.key) for each in (once, monthly)] == ["LICENSE_EXPIRED", "granted"]
+
+
+def test_the_vendor_decides_whether_links_open_its_own_customers(vendor: Vendor, usher: OneNode, relay: Relay) -> None:
+    addresses = [f"it@{name}.example" for name in ("new", "left", "staffed")]
+    new, left, staffed = (usher.must("POST", "/customers", {"name": each, "email": each})["id"] for each in addresses)
+    usher.person("gone@left.example", customer=left)
+    usher.must("DELETE", "/people/gone@left.example")
+    usher.person("bob@staffed.example", customer=staffed)
+    usher.anonymous().must("POST", "/sign-in/link", {"email": addresses[0]})
+    assert sent_links(usher, relay, vendor) == set()
+
+    usher.must("PUT", "/sign-in/link", {"all_customers": True})
+    for address in addresses[1:]:
+        usher.anonymous().must("POST", "/sign-in/link", {"email": address})
+    ended, secret = link(usher, relay, addresses[0]), link(usher, relay, addresses[0])
+    assert sent_links(usher, relay, vendor) == {addresses[0]}
+    assert sign_in(usher, secret).must("GET", "/me")["customer"] == new
+    assert usher.anonymous().call("POST", "/sign-in/link/finish", {"secret": ended}).status == 410
+
+
+class Attack:
+    """A stranger who knows the victim's address and one key, and acts between the victim's steps."""
+
+    def __init__(self, vendor: Vendor, relay: Relay, home: str, seed: int) -> None:
+        self.vendor, self.usher, self.relay, self.home = vendor, vendor.usher, relay, home
+        self.chance, self.address, self.name = random.Random(seed), f"victim{seed}@home.example", f"Secret Name {seed}"
+        self.stranger = sign_up(self.usher, relay, f"stranger{seed}@evil.example")
+        self.browsers, self.seen = [self.stranger], []
+        self.own: list[Guest] = [self.victim_buys()]
+        self.planted: list[Guest] = []
+
+    def victim_buys(self) -> Guest:
+        return buy(self.vendor, self.address, self.name, plan_id=self.home)
+
+    def types_the_address(self) -> None:
+        self.planted.append(buy(self.vendor, self.address, "Stranger", plan_id=self.home))
+        self.browsers.append(self.planted[-1].browser)
+
+    def adds_the_address(self) -> None:
+        invited = self.stranger.call("POST", "/people", {"email": self.address, "name": "V", "role": "member-admin"})
+        if invited.status == 201:
+            self.browsers.append(browser := self.usher.anonymous())
+            browser.must("POST", "/setup", {"secret": invited.body["link"].split("#")[1], "password": PASSWORD})
+            browser.must("POST", "/logins", {"email": self.address, "password": PASSWORD})
+
+    def refunds(self) -> None:
+        if self.planted:
+            self.vendor.stripe.call("POST", "/v1/refunds", {"charge": self.planted.pop().charge})
+
+    def victim_signs_in(self) -> Client:
+        """The victim is careless, and says yes to everything."""
+        secret = link(self.usher, self.relay, self.address)
+        claim(self.usher, secret)
+        return sign_in(self.usher, secret, leave_team=True)
+
+    def looks_around(self) -> None:
+        for browser in self.browsers:
+            me = browser.call("GET", "/me")
+            assert me.status == 401 or me.body["customer"] == self.stranger.must("GET", "/me")["customer"]
+            answers = [browser.call("GET", path) for path in ("/licenses", "/people", "/mails", "/billing/payments")]
+            answers += [browser.call("POST", f"/licenses/{self.own[0].license}/show-key")]
+            answers += [
+                browser.call(
+                    "POST",
+                    "/billing/purchases",
+                    {"plan_id": self.home, "buys": "seats", "license_id": self.own[0].license},
+                )
+            ]
+            assert answers[-1].status >= 400
+            self.seen += [each.body for each in answers]
+        self.seen.append(self.browsers[-1].call("POST", f"/shop/purchases/{self.own[0].purchase}/complete").body)
+
+    def run(self) -> None:
+        steps = [self.types_the_address, self.adds_the_address, self.refunds, self.victim_signs_in, self.looks_around]
+        steps += [self.types_the_address, lambda: self.own.append(self.victim_buys())]
+        for step in self.chance.sample(steps, len(steps)):
+            step()
+        portal = self.victim_signs_in()
+        self.looks_around()
+        while self.planted:
+            self.refunds()
+        self.vendor.settle()
+        assert {each.license for each in self.own} <= licenses(portal)
+        assert {acquire(self.usher, each.key) for each in self.own} == {"granted"}
+        assert not [text for text in (self.name, *(each.key for each in self.own)) if text in json.dumps(self.seen)]
+
+
+@pytest.mark.parametrize("first", range(0, int(os.environ.get("ATTACKS", "3")), 3))
+def test_a_stranger_with_the_address_gets_nothing_and_takes_nothing(vendor: Vendor, relay: Relay, first: int) -> None:
+    home = offer_home(vendor)
+    for seed in range(first, first + 3):
+        Attack(vendor, relay, home, seed).run()
+
+
+def test_leaving_a_team_needs_a_yes(vendor: Vendor, usher: OneNode, relay: Relay) -> None:
+    at_work = usher.person(ANN, "member", "EXAMPLE-1")
+    ann = buy(vendor, ANN, plan_id=offer_home(vendor))
+    secret = link(usher, relay, ANN)
+    assert preview(usher, secret)["leaves_team"] == usher.must("GET", "/customers/EXAMPLE-1")["name"]
+    refused = usher.anonymous().call("POST", "/sign-in/link/finish", {"secret": secret})
+    assert (refused.body["errors"][0]["field"], at_work.call("GET", "/me").status) == ("leave_team", 200)
+    assert (licenses(sign_in(usher, secret, leave_team=True)), at_work.call("GET", "/me").status) == (
+        {ann.license},
+        401,
+    )

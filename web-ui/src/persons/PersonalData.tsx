@@ -1,0 +1,101 @@
+// Exports and erases the personal data of a customer or a person.
+import { Text } from '@mantine/core';
+import { useQuery } from '@tanstack/react-query';
+import { api, body, type Schemas } from '../api/client';
+import { useSave } from '../api/useSave';
+import { Callout } from '../ui/Callout';
+import { download } from '../ui/download';
+import { FactList } from '../ui/FactList';
+import { FormDialog } from '../ui/FormDialog';
+import { QueryResult } from '../ui/QueryResult';
+
+interface Props {
+  whose: Schemas['ErasureRequest'];
+  name: string;
+  onClose: () => void;
+}
+
+async function readAll(whose: Props['whose']) {
+  const first = await api.POST('/api/v1/personal-data/export', { body: whose });
+  const { data } = first;
+  while (data?.next_after != null) {
+    const page = await body(api.POST('/api/v1/personal-data/export', { body: { ...whose, after: data.next_after } }));
+    data.audit_records = data.audit_records.concat(page.audit_records);
+    data.next_after = page.next_after;
+  }
+  return first;
+}
+
+export function ExportData({ whose, name, onClose }: Props) {
+  const save = useSave({
+    send: (_: undefined) => readAll(whose),
+    onDone: ({ next_after, ...data }) => {
+      const file = new Blob([JSON.stringify(data, null, 2)], { type: 'application/json' });
+      download(`${whose.customer ?? whose.person}.json`, file);
+      onClose();
+    },
+  });
+  return (
+    <FormDialog
+      title={`Export the data of ${name}`}
+      submit="Download"
+      busy={save.isPending}
+      error={save.error}
+      onSubmit={() => save.mutate(undefined)}
+      onClose={onClose}
+    >
+      <Text size="sm">
+        The file has everything that is stored about them, except passwords and keys. The activity records this export.
+      </Text>
+    </FormDialog>
+  );
+}
+
+export function EraseData({ whose, name, onClose }: Props) {
+  const preview = useQuery({
+    queryKey: ['erasure', whose],
+    queryFn: () => body(api.POST('/api/v1/personal-data/preview', { body: whose })),
+    staleTime: 'static',
+    gcTime: 0,
+  });
+  const erase = useSave({
+    send: (_: undefined, header) => api.POST('/api/v1/personal-data/erase', { params: { header }, body: whose }),
+    successMessage: () => 'The data is erased.',
+    onDone: onClose,
+  });
+  return (
+    <FormDialog
+      title={`Erase the data of ${name}?`}
+      submit="Erase"
+      danger
+      busy={erase.isPending}
+      waits={preview.data?.obstacles.length !== 0}
+      error={erase.error}
+      onSubmit={() => erase.mutate(undefined)}
+      onClose={onClose}
+    >
+      <Text size="sm">
+        Names, addresses and the names of computers are erased, also from the activity. Licenses keep working, and
+        amounts stay. This cannot be undone. Earlier backups keep the data.
+      </Text>
+      <QueryResult query={preview}>
+        {(report) => (
+          <>
+            <FactList
+              facts={{
+                People: report.people,
+                Computers: report.computers,
+                Sessions: report.sessions,
+                'Named seats': report.named_seats,
+                Rules: report.rules,
+                'Activity records': report.audit_records,
+              }}
+            />
+            {report.obstacles.length > 0 && <Callout tone="bad">{report.obstacles.join(' ')}</Callout>}
+            {report.notes.length > 0 && <Callout>{report.notes.join(' ')}</Callout>}
+          </>
+        )}
+      </QueryResult>
+    </FormDialog>
+  );
+}
