@@ -104,7 +104,6 @@ const GUESSES: &[(&str, &[&str], &str)] = &[
         "use `usher license create --expires`",
     ),
     ("usher license", &["export"], "use `usher license list --csv`"),
-    ("usher customer", &["export"], "use `usher customer list --csv`"),
     (
         "usher license",
         &["delete", "remove", "cancel"],

@@ -18,6 +18,7 @@ const REPORT: Kind = Kind {
     columns: &[],
     lines: &[
         ("data of", |item| cell(item, "/name")),
+        ("id", |item| cell(item, "/id")),
         ("people", |item| cell(item, "/people")),
         ("computers", |item| cell(item, "/computers")),
         ("sessions", |item| cell(item, "/sessions")),
@@ -67,7 +68,10 @@ pub(super) async fn erase(client: &Client, output: Output, whose: &Value, is_con
     notes.insert(
         0,
         match (is_confirmed, obstacles.is_empty()) {
-            (true, _) => "The data is erased. Earlier backups still have it; see `usher manual personal-data`.",
+            (true, _) if report["id"].is_null() && report["audit_records"] == 0 => {
+                "No account, seat or audit record has this address. Mails to it were removed, if there were any."
+            }
+            (true, _) => "The data is erased. Earlier backups still have it; see /docs/personal-data.html.",
             (false, true) => "Nothing was changed. Add --yes to erase this data; that cannot be undone.",
             (false, false) => "Nothing was changed.",
         }

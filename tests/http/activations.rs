@@ -360,10 +360,15 @@ async fn a_trial_is_each_machines_own_and_its_key_shows_nothing_of_others() {
 async fn a_trial_loses_its_host_name_90_days_after_its_end() {
     let (server, clock) = with_clock().await;
     let sold = server.sell(json!({"trial_seconds": DAY})).await;
-    let bought = server.sell(json!({"seat": "activation"})).await;
+    let plan = json!({"product": "coditect", "code": "home", "name": "Home", "seat": "activation"});
+    server.post("/plans", plan).await.expect(201);
+    let license = json!({"plan": "coditect:home", "customer": "crm-1"});
+    let bought = server.post("/licenses", license).await.expect(201);
     let [ended, recent, paid] = [1, 2, 3].map(Machine::number);
     ended.acquire(&server, &sold.key, &[]).await.expect(200);
-    paid.acquire(&server, &bought.key, &[]).await.expect(200);
+    paid.acquire(&server, bought["license_key"].as_str().unwrap(), &[])
+        .await
+        .expect(200);
     leap(&server, &clock, Duration::from_secs(5 * DAY)).await;
     recent.acquire(&server, &sold.key, &[]).await.expect(200);
     for _ in 0..88 {

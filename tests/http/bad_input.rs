@@ -101,7 +101,7 @@ impl Fixture {
             "entitlements": {"gpu": true}, "borrow_days": 0, "seat": "activation", "offline_for_seconds": 60,
             "check_every_seconds": 10, "free_after_seconds": 600, "moves": 1, "moves_period_seconds": 60,
             "allow_chosen_fingerprints": true, "list_machines": true, "trial_seconds": 60,
-            "units": {"cores": {"amount": 8}}, "counted_features": {}, "default_use": {"cores": 1},
+            "units": {"cores": {"amount": 8}}, "counted_features": {}, "default_use": {"cores": 1}, "updates_days": 1,
         });
         let with_terms = |own: Value| {
             let mut body = own;
@@ -268,6 +268,8 @@ fn valid_for_moving_in(schema: &str) -> Option<Value> {
             "columns": [], "values": [], "dates": "dmy", "plan": "pro", "sheet": "Licenses", "update": true,
         }),
         "Extension" => json!({"expires_at": "2999-01-01T00:00:00Z", "by": "1y"}),
+        "ErasureRequest" => json!({"customer": "crm-1", "person": "a@b.example"}),
+        "PersonalDataRequest" => json!({"customer": "crm-1", "person": "a@b.example", "after": 1}),
         "LicenseMove" => json!({"customer": "crm-1"}),
         "VendorTimeZone" => json!({"time_zone": "UTC"}),
         _ => return None,
@@ -332,7 +334,10 @@ fn valid_for_notices(schema: &str) -> Option<Value> {
         "TestMail" => json!({"to": email, "kind": "key"}),
         "PasswordReset" => json!({"secret": "inv_0", "password": PASSWORD}),
         "NewKeyMails" => json!({"license_keys": ["an imported key"], "check": true}),
-        "LinkLogin" => json!({"secret": "inv_0", "totp": "123456"}),
+        "LinkLogin" => {
+            json!({"secret": "inv_0", "totp": "123456", "leave_team": true, "account": "cus_00000000000000000000000000"})
+        }
+        "SignInLinkChange" => json!({"all_customers": true}),
         "NewSignUp" | "NewPasswordReset" | "NewSignInLink" => json!({"email": email, "return_to": "/buy"}),
         "NewEmailConfirmation" => json!({"return_to": "/buy"}),
         "MailedLink" => json!({"secret": "inv_0"}),
@@ -348,10 +353,12 @@ fn valid_for_notices(schema: &str) -> Option<Value> {
 /// The valid bodies for billing. An offer has the members of all kinds, which are checked after their types.
 fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
     Some(match schema {
-        "BillingPortalRequest" => json!({"customer_id": sold.customer}),
+        "BillingPortalRequest" => json!({"customer_id": sold.customer, "license_id": sold.license}),
+        "NewGuestPurchase" => json!({"plan_id": sold.plan, "price": "price_1", "seats": 1, "code": "LAUNCH"}),
+        "PurchaseClaim" => json!({"secret": "inv_0", "account": sold.customer, "purchases": [sold.customer]}),
         "NewPurchase" => json!({
             "customer_id": sold.customer, "license_id": sold.license, "plan_id": sold.plan, "price": "price_1",
-            "seats": 1, "accept_terms": true, "buys": "license",
+            "seats": 1, "accept_terms": true, "buys": "license", "code": "LAUNCH",
         }),
         "BillingSettingsChange" => json!({
             "api_key": "rk_test_1", "webhook_secrets": ["whsec_1"], "automatic_tax": true, "promotion_codes": true,
@@ -369,6 +376,7 @@ fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
         "NewOffer" => json!({
             "kind": "trial", "prices": [], "trial_days": 1, "days_until_due": 1, "seats_min": 1, "seats_max": 1,
             "description": "New", "features": ["GPU"], "position": 1, "updates_days": 1, "renewal_prices": [], "upgrades": [],
+            "whole_plan": false,
         }),
         _ => return None,
     })

@@ -234,8 +234,9 @@ fn a_body_is_optional_if_all_its_fields_are() {
         let schema = document
             .pointer(body.as_str().unwrap().trim_start_matches('#'))
             .unwrap();
-        // A change without any field is rejected, because it must be a mistake.
-        let optional = schema["required"].is_null() && !place.starts_with("PATCH ");
+        // A change without any field is rejected, because it must be a mistake. Personal data needs one of two fields.
+        let optional =
+            schema["required"].is_null() && !place.starts_with("PATCH ") && !place.contains("/personal-data/");
         assert_eq!(operation["requestBody"]["required"] == true, !optional, "{place}");
     }
 }

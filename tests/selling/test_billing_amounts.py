@@ -37,6 +37,17 @@ def test_an_add_on_does_not_move_the_end_and_its_refund_ends_nothing(vendor: Ven
     assert runs(sale) and not sale.seen()["alert"]
 
 
+def test_the_refund_of_a_change_alerts_until_it_is_undone(vendor: Vendor, stripe: Stripe) -> None:
+    sale = vendor.buy(price=vendor.yearly)
+    item = {"items.0.id": sale.at_stripe("GET")["items"]["data"][0]["id"]}
+    stripe.advance(DAY)
+    sale.at_stripe("POST", "", item | {"items.0.quantity": 5, "proration_behavior": "always_invoice"})
+    refund(stripe, sale)
+    assert runs(sale) and sale.seen()["alert"] and "still has the change" in sale.seen()["explanation"]
+    sale.at_stripe("POST", "", item | {"items.0.quantity": 3, "proration_behavior": "none"})
+    assert runs(sale) and not sale.seen()["alert"]
+
+
 def test_the_refund_of_a_second_payment_ends_nothing(vendor: Vendor, stripe: Stripe) -> None:
     sale = vendor.buy(price=vendor.yearly)
     first = stripe.last_charge(sale.subscription)

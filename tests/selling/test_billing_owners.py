@@ -117,6 +117,7 @@ def test_of_two_upgrades_for_one_step_the_second_gets_an_alert(vendor: Vendor, s
     stripe.store.now += 1
     charge = stripe.pay_checkout(late)
     assert seen(shop, license) == ("active", "studio", 5) and alerts(shop) == [late]
+    assert f"{late} needs attention" in str(vendor.usher.must("GET", "/cluster"))
     shop.refund({"charge": charge})
     assert seen(shop, license) == ("active", "studio", 5) and alerts(shop) == []
 

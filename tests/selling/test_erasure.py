@@ -4,6 +4,9 @@ import json
 import subprocess
 import sys
 import uuid
+from base64 import urlsafe_b64encode
+from datetime import UTC, datetime, timedelta
+from hashlib import sha256
 from pathlib import Path
 
 import pytest
@@ -117,7 +120,13 @@ def test_nothing_remains_on_three_nodes_of_which_one_was_down(
     checkpoint, export = tmp_path / "before.checkpoint", tmp_path / "audit.jsonl"
     cluster.command("audit", "checkpoint", "--out", checkpoint)
     exported = cluster.command("customer", "export", customer)
-    assert {name for name, items in exported.items() if not items} == {"shares", "rules", "subscriptions"}
+    assert {name for name, items in exported.items() if not items} == {
+        "shares",
+        "rules",
+        "subscriptions",
+        "identity_providers",
+    }
+    assert f"Marta {MARK}" in json.dumps(exported["audit_records"])
     assert key not in json.dumps(exported) and marked(answers(nodes, licenses))
 
     down = cluster.nodes[2]
@@ -171,6 +180,62 @@ def test_one_person_is_erased_and_the_team_stays(vendor: Vendor, usher: OneNode)
     assert [each["email"] for each in colleague.must("GET", f"/licenses/{license}/assignments")["items"]] == [
         "bob@acme.example"
     ]
+
+
+def test_an_address_that_a_team_has_typed_reaches_no_other_customer(vendor: Vendor, usher: OneNode) -> None:
+    add_plan(usher, "named", holder="named_user")
+    license = usher.must("POST", "/licenses", {"plan": "coditect:named", "customer": vendor.customer()})["id"]
+    usher.must("POST", f"/licenses/{license}/assign", {"email": "victim@acme.example"})
+    person = usher.person("victim@acme.example", "member", "EXAMPLE-1").must("GET", "/me")["id"]
+    usher.must("PATCH", f"/people/{person}", {"email": "stranger@evil.example"})
+    whose = {"person": "stranger@evil.example"}
+    assert license not in json.dumps(usher.must("POST", "/personal-data/export", whose))
+    assert "victim@acme.example is not confirmed" in usher.must("POST", "/personal-data/erase", whose)["notes"][0]
+    assert len(usher.must("GET", f"/licenses/{license}/assignments")["items"]) == 1
+
+
+def activate(usher: Client, key: str, hostname: str) -> None:
+    body = {"license_key": key, "hardware_id": uuid.uuid4().hex, "client": {"hostname": hostname}}
+    parts = ",".join(uuid.uuid4().hex for _ in range(3))
+    Client(usher.urls).must("POST", "/licenses/acquire", body, usher_protocol="2", usher_hardware=parts)
+
+
+def test_names_are_erased_on_a_license_that_has_moved_and_do_not_return(vendor: Vendor, usher: OneNode) -> None:
+    add_plan(usher, "home", seat="activation")
+    add_plan(usher, "named", holder="named_user")
+    seller = usher.must("POST", "/customers", {"name": "Seller", "email": f"{MARK}@home.example"})["id"]
+    sold, named, kept = (
+        usher.must("POST", "/licenses", {"plan": f"coditect:{plan}", "customer": seller})
+        for plan in ("home", "named", "home")
+    )
+    acquire(usher, sold["license_key"], f"{MARK}-old-sdk")
+    activate(usher, sold["license_key"], f"{MARK}-mac")
+    usher.must("POST", f"/licenses/{named['id']}/assign", {"email": f"{MARK}@home.example"})
+    for license in (sold, named):
+        usher.must("POST", f"/licenses/{license['id']}/move", {"customer": "EXAMPLE-1"})
+    acquire(usher, sold["license_key"], "buyers-mac")
+    usher.must("POST", "/personal-data/erase", {"customer": seller})
+    activate(usher, kept["license_key"], f"{MARK}-new")
+    left = answers(usher, [sold["id"], named["id"], kept["id"]])
+    assert marked(left) == [] and b"buyers-mac" in left
+
+
+def test_the_loan_of_a_person_leaves_the_reports_whole_and_they_say_so(vendor: Vendor, usher: OneNode) -> None:
+    add_plan(usher, "cores", units={"cores": {"amount": 64}}, default_use={"cores": 1}, borrow_days=7)
+    license = usher.must("POST", "/licenses", {"plan": "coditect:cores", "customer": "EXAMPLE-1"})
+    machine = {"hardware_id": "a-computer", "return_hash": "A" * 43, "client": {"hostname": MARK}, "protocol": 2}
+    said = json.dumps(machine).encode()
+    request = "borrow_" + urlsafe_b64encode(said + sha256(said).digest()[:4]).decode().rstrip("=")
+    until_then = (datetime.now(UTC) + timedelta(days=1)).isoformat()
+    loan = {"request": request, "until": until_then, "email": f"{MARK}@acme.example", "use": {"cores": 16}}
+    usher.must("POST", f"/licenses/{license['id']}/borrow", loan)
+    acquire(usher, license["license_key"], "a-colleague")
+    chargeback = f"/licenses/{license['id']}/analytics/chargeback?by=user"
+    assert MARK in json.dumps(usher.must("GET", chargeback))
+    usher.must("POST", "/personal-data/erase", {"person": loan["email"]})
+    after, left = usher.must("GET", chargeback), answers(usher, [license["id"]])
+    assert (after["complete"], "erased_at" in after, MARK in json.dumps(after)) == (False, True, False)
+    assert marked(left) == [] and b"a-colleague" in left
 
 
 def test_a_running_subscription_ends_first(vendor: Vendor, usher: OneNode) -> None:

@@ -106,7 +106,7 @@ def test_a_link_carries_a_discount_code(vendor: Vendor, usher: OneNode, stripe: 
     def refused(code: str) -> str:
         return str(usher.anonymous().call("POST", "/shop/purchases", {"plan_id": home, "code": code}).body["detail"])
 
-    assert "unknown" in refused("LAUNCH")
+    assert "not turned on" in refused("LAUNCH")
     usher.must("PATCH", "/billing/settings", {"promotion_codes": True})
     assert "unknown" in refused("GUESS") and "does not apply" in refused("OTHER")
     assert usher.must("GET", "/billing/settings")["last_refusal"] is None
@@ -166,6 +166,38 @@ def test_a_fresh_link_adds_purchases_to_a_team(vendor: Vendor, usher: OneNode, s
     assert [acquire(usher, each.key) for each in (once, monthly)] == ["LICENSE_EXPIRED", "granted"]
 
 
+def test_the_buyer_chooses_which_purchase_becomes_the_account(
+    vendor: Vendor, usher: OneNode, stripe: Stripe, relay: Relay
+) -> None:
+    home = offer_home(vendor)
+    strangers, own = (buy(vendor, ANN, name, plan_id=home) for name in ("Stranger", "Ann"))
+    secret = link(usher, relay, ANN)
+    for wrong in ({}, {"account": vendor.customer()}):
+        refused = usher.anonymous().call("POST", "/sign-in/link/finish", {"secret": secret, **wrong})
+        assert refused.body["errors"][0]["field"] == "account"
+    ann = sign_in(usher, secret, account=preview(usher, secret)["purchases"][0]["id"])
+    assert (ann.must("GET", "/me")["name"], licenses(ann)) == ("Ann", {own.license})
+
+    claim(usher, link(usher, relay, ANN))
+    vendor.settle()
+    page = ann.must("POST", "/billing/purchases", {"plan_id": vendor.pro, "price": vendor.monthly})["id"]
+    payers = [stripe.store.objects[id]["customer"] for id in (page, own.charge, strangers.charge)]
+    assert payers[0] == payers[1] != payers[2]
+
+
+def test_a_team_that_loses_its_only_member_to_a_sign_up_stays_closed(
+    vendor: Vendor, usher: OneNode, relay: Relay
+) -> None:
+    mistyped = buy(vendor, "anne@home.example", plan_id=offer_home(vendor))
+    customer = usher.must("GET", f"/licenses/{mistyped.license}")["customer"]["id"]
+    usher.must("POST", "/people", {"email": ANN, "name": "Ann", "role": "member-admin", "customer": customer})
+    usher.anonymous().must("POST", "/sign-up", {"email": ANN})
+    finish = {"secret": relay.secret(ANN, 1), "name": "Ann", "password": PASSWORD}
+    usher.anonymous().must("POST", "/sign-up/finish", finish)
+    usher.anonymous().must("POST", "/sign-in/link", {"email": "anne@home.example"})
+    assert sent_links(usher, relay, vendor) == set()
+
+
 def test_the_vendor_decides_whether_links_open_its_own_customers(vendor: Vendor, usher: OneNode, relay: Relay) -> None:
     addresses = [f"it@{name}.example" for name in ("new", "left", "staffed")]
     new, left, staffed = (usher.must("POST", "/customers", {"name": each, "email": each})["id"] for each in addresses)
@@ -192,8 +224,10 @@ class Attack:
         self.chance, self.address, self.name = random.Random(seed), f"victim{seed}@home.example", f"Secret Name {seed}"
         self.stranger = sign_up(self.usher, relay, f"stranger{seed}@evil.example")
         self.browsers, self.seen = [self.stranger], []
-        self.own: list[Guest] = [self.victim_buys()]
         self.planted: list[Guest] = []
+        if seed % 3 == 2:
+            self.types_the_address()
+        self.own: list[Guest] = [self.victim_buys()]
 
     def victim_buys(self) -> Guest:
         return buy(self.vendor, self.address, self.name, plan_id=self.home)
@@ -234,6 +268,9 @@ class Attack:
             ]
             assert answers[-1].status >= 400
             self.seen += [each.body for each in answers]
+        for each in self.planted:
+            request = {"license_key": each.key, "hardware_id": "the-strangers-computer"}
+            self.seen.append(self.usher.anonymous().call("POST", "/licenses/acquire", request, usher_protocol="2").body)
         self.seen.append(self.browsers[-1].call("POST", f"/shop/purchases/{self.own[0].purchase}/complete").body)
 
     def run(self) -> None:
@@ -241,6 +278,7 @@ class Attack:
         steps += [self.types_the_address, lambda: self.own.append(self.victim_buys())]
         for step in self.chance.sample(steps, len(steps)):
             step()
+        self.types_the_address()
         portal = self.victim_signs_in()
         self.looks_around()
         while self.planted:

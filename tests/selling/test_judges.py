@@ -64,6 +64,7 @@ def test_every_object_has_the_types_of_the_node_sdk(stripe: Stripe, tmp_path: Pa
     account.v1.test_helpers.test_clocks.create({"frozen_time": stripe.store.now})
     account.v1.webhook_endpoints.create({"url": "http://127.0.0.1:1/", "enabled_events": ["account.updated"]})
     stripe.add_schedule(account.id)
+    stripe.add_promotion_code("LAUNCH", 20)
     order = {"mode": "payment", "customer": account.customer, "success_url": "https://vendor.example/done"}
     order |= {"line_items.0.price": stripe.add_price("Home", 4900, "once"), "line_items.0.quantity": "1"}
     for succeeds in (True, False):

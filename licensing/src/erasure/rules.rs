@@ -149,7 +149,10 @@ impl Ledger {
 
     /// Whether a customer was erased, and has not been given a name since.
     pub fn is_erased(&self, customer: CustomerId) -> bool {
-        self.supports(Feature::Erasure) && self.customer(customer).is_some_and(|row| &*row.name == ERASED_CUSTOMER)
+        self.supports(Feature::Erasure)
+            && self
+                .customer(customer)
+                .is_some_and(|row| &*row.name == ERASED_CUSTOMER && row.email.is_none())
     }
 
     pub fn last_erasure(&self) -> Option<&Erasure> {

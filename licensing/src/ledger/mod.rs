@@ -10,6 +10,7 @@ mod load;
 mod read;
 mod recent;
 mod records;
+mod shown_id;
 
 pub use footprint::RESULT_BYTES;
 pub use recent::{Change, ChangePosition, RecentChanges};

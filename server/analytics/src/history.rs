@@ -88,6 +88,8 @@ pub struct History {
     pub complete: bool,
     /// The start of the retained history; `None` if none was deleted.
     pub kept_from: Option<At>,
+    /// When an erasure has removed events, if they may be of this period.
+    pub erased_at: Option<At>,
     /// When the license was [valid](crate::validity); `None` if that is not known for the whole period.
     pub valid: Option<Vec<Period>>,
 }

@@ -9,7 +9,7 @@ use licensing::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail;
-use usher_people::sign_up::unopened::present_customer;
+use usher_people::sign_up::unopened::{guard_new_license, present_customer};
 
 use crate::bill::{Bill, Payment};
 use crate::history::Fact;
@@ -132,6 +132,7 @@ impl Run {
         let unchanged = sale.clone();
         if let Some(change) = next_change(ledger, lookup, &mut sale, terms) {
             transaction.license(change);
+            guard_new_license(ledger, transaction, terms.customer);
         }
         if sale != unchanged {
             transaction.put(Sale::id(sale.license), read, &sale);

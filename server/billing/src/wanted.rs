@@ -251,6 +251,17 @@ fn after_returns(subscription: &Subscription, bills: &[Bill], paid_until: At) ->
     }
 }
 
+/// Asks for a decision while the `item` has a change whose payment was refunded.
+fn refunded_change(bills: &[Bill], item: &Item) -> Option<&'static str> {
+    let [.., before, last] = bills else { return None };
+    let is_present = last.price.as_ref() == Some(&item.price.id) && last.seats == item.quantity;
+    let is_change = last.period_end == before.period_end && last.has_other_item(before);
+    (last.payment == Payment::Refunded && is_change && is_present).then_some(
+        "The payment for a change of seats or plan was refunded, and the license still has the change. To undo it, \
+         change the subscription at Stripe without proration.",
+    )
+}
+
 /// What the `item` of a subscription pays for; `None` if its status is unknown. `waived_until` is the end of the last
 /// period for which the vendor has paused the collection of payments.
 pub(crate) fn wanted(
@@ -300,12 +311,14 @@ pub(crate) fn wanted(
         _ => (state, None),
     };
     let until = if reversed { paid_until } else { until };
+    let may_undo = state == State::Active && policy.on_refund != OnRefund::Keep;
+    let doubt = doubt.flatten().or(refunded_change(bills, item).filter(|_| may_undo));
     Some(Wanted {
         state,
         paid_until,
         usable_until: until.map(|until| until.min(cancels_at.unwrap_or(At::MAX))),
         block,
         is_goodwill,
-        doubt: doubt.flatten().filter(|_| !reversed),
+        doubt: doubt.filter(|_| !reversed),
     })
 }

@@ -170,6 +170,11 @@ impl Transaction {
         self.delete_at::<T>(read.id, read.revision)
     }
 
+    /// Makes the transaction fail if this document exists by then.
+    pub fn expect_absent<T: Document>(&mut self, id: DocumentId) -> &mut Self {
+        self.write::<T>(id, None, None)
+    }
+
     pub(crate) fn delete_at<T: Document>(&mut self, id: DocumentId, revision: Seq) -> &mut Self {
         self.write::<T>(id, Some(revision), None)
     }

@@ -7,6 +7,7 @@ use usher_node::documents::CommitError;
 use usher_node::outbox::Worker;
 use usher_node::personal::{self, Personal, Whose};
 
+use crate::mail::Kind;
 use crate::mail::message::Message;
 use crate::webhooks::delivery::Delivery;
 
@@ -15,11 +16,13 @@ const NAMES: [&str; 4] = ["name", "email", "reference", "customer_reference"];
 
 impl Personal for Message {
     fn is_about(&self, _: DocumentId, whose: &Whose) -> bool {
-        // Another customer can have the same contact address.
-        let is_by_address = whose.customers.is_empty() || self.customer.is_none();
-        self.customer
-            .is_some_and(|customer| whose.customers.contains(&customer))
-            || (is_by_address && self.to.as_deref().is_some_and(|to| whose.has_address(to)))
+        let to = self.to.as_deref().unwrap_or_default();
+        match self.customer {
+            Some(customer) if whose.customers.contains(&customer) => true,
+            // A person who has moved was invited by another team.
+            Some(customer) if self.kind != Kind::Invitation => whose.is_person(to, Some(customer)),
+            _ => whose.has_address(to),
+        }
     }
 }
 
@@ -36,7 +39,7 @@ impl Personal for Delivery {
         let is_theirs = |member| text(member).parse().is_ok_and(|id| whose.customers.contains(&id));
         // The address in the event of a customer is its contact, and stays with it.
         let is_their_seat =
-            whose.customers.is_empty() && !text("customer").is_empty() && whose.has_address(text("email"));
+            !text("customer").is_empty() && whose.is_person(text("email"), text("customer").parse().ok());
         is_theirs("customer") || is_theirs("id") || is_their_seat
     }
 

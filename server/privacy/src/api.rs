@@ -65,6 +65,8 @@ struct PersonalDataRequest {
 /// What an erasure removes.
 #[derive(Serialize, ToSchema)]
 struct ErasureReport {
+    /// The id of the customer or the person, if there is one. Keep it, to repeat the erasure after a restore.
+    id: Option<String>,
     /// The customer's name, or the addresses of the person.
     name: String,
     people: usize,
@@ -100,13 +102,9 @@ async fn note(
     subject: &Subject,
     whose: &Whose,
 ) -> Result<(), ApiError> {
-    let id = match subject {
-        Subject::Customer(id) => Some(id.to_string()),
-        Subject::Person(_) | Subject::Address(_) => whose.people.first().map(ToString::to_string),
-    };
     caller.check_still_in(api)?;
     let mut transaction = Transaction::default();
-    transaction.audit(action, id.as_deref());
+    transaction.audit(action, subject.id(whose).as_deref());
     erase::apply(api, caller.one_of_many(api, transaction.command())).await
 }
 
@@ -171,7 +169,7 @@ async fn erasure(api: Api, caller: Option<Caller>, request: ErasureRequest) -> R
     let field = request.person.map_or("customer", |_| "person");
     api.require(Feature::Erasure, field)?;
     let whose = subject.whose(&api).await?;
-    let mut records = Records::new(&whose);
+    let mut records = Records::new(&api, &whose);
     records.read(&api, |_| false).await?;
     let rows = Rows::of(&api, &whose, &records).await;
     let name = match subject {
@@ -183,6 +181,7 @@ async fn erasure(api: Api, caller: Option<Caller>, request: ErasureRequest) -> R
         Subject::Person(_) | Subject::Address(_) => None,
     };
     let report = ErasureReport {
+        id: subject.id(&whose),
         name: name.unwrap_or_else(|| Vec::from_iter(whose.addresses.clone()).join(", ")),
         people: rows.people.len(),
         computers: rows.activations.len(),
@@ -191,7 +190,7 @@ async fn erasure(api: Api, caller: Option<Caller>, request: ErasureRequest) -> R
         rules: rows.rules.len(),
         audit_records: records.indexes.len(),
         obstacles: obstacles(&api, &whose, &rows).await,
-        notes: notes(&api, &whose).await?,
+        notes: notes(&api, &whose, &rows, &records).await?,
     };
     if let Some(caller) = caller {
         if !report.obstacles.is_empty() {
@@ -248,13 +247,22 @@ async fn obstacles(api: &Api, whose: &Whose, rows: &Rows) -> Vec<String> {
     found
 }
 
-async fn notes(api: &Api, whose: &Whose) -> Result<Vec<String>, ApiError> {
+async fn notes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> Result<Vec<String>, ApiError> {
     let mut notes = Vec::new();
     for address in whose.addresses.iter().take(ADDRESSES_LOOKED_UP) {
         let others = with_address(api, address, |_, id| !whose.customers.contains(&id))
             .await?
             .into_iter();
         notes.extend(others.map(|id| format!("The customer {id} has the address {address} too, and keeps it.")));
+    }
+    notes.extend(whose.unconfirmed.iter().map(|address| {
+        format!("{address} is not confirmed, so it counts only within their team. If it is theirs, also erase by this address.")
+    }));
+    if !rows.assignments.is_empty() || !rows.tickets.is_empty() {
+        notes.push("Applications on these named seats stop, and waiting ones lose their place.".to_owned());
+    }
+    if !records.thinned.is_empty() {
+        notes.push("Reports lose the erased sessions and refusals. The hourly usage for invoices stays.".to_owned());
     }
     if usher_billing::api::sales_of(api, &whose.customers).await != (Vec::new(), Vec::new()) {
         notes.push("Stripe keeps its customer, payments and invoices.".to_owned());

@@ -1,7 +1,7 @@
 //! The steps of an erasure. Each can be repeated, so a second call finishes an interrupted one.
 //!
-//! Rows come first, so that nothing adds records meanwhile. The records come last, and the newest first, because the oldest ones
-//! show who is meant.
+//! Rows come first, so that nothing adds records meanwhile. What shows who is meant comes last: the records of people, and
+//! the customer's reference.
 
 use std::sync::Arc;
 
@@ -9,6 +9,7 @@ use futures::future::try_join_all;
 use licensing::catalogue::{LicenseStatus, UpdateCustomer};
 use licensing::command::{Command, Proposal};
 use licensing::erasure::{ERASED_CUSTOMER, Erase, Personal, RECORDS_MAX};
+use licensing::id::CustomerId;
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::seat::ENDED_AT_ONCE_MAX;
@@ -18,11 +19,11 @@ use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::problem::ApiError;
 use usher_billing::wanted::Block;
-use usher_node::personal::Whose;
+use usher_node::personal::{Whose, note_thinned};
 use usher_people::sign_up;
 
 use crate::records::{Records, erased_address};
-use crate::rows::{Rows, is_named};
+use crate::rows::{Rows, is_named, team_of};
 
 /// The commands that are under way together.
 const COMMANDS_AT_ONCE: usize = 16;
@@ -51,9 +52,20 @@ pub(crate) async fn run(
     sign_up::personal::erase(&worker, whose).await?;
     usher_notices::personal::erase(&worker, whose).await?;
     records.read(api, |_| false).await?;
-    for command in hiding(&records.indexes) {
+    note_thinned(&worker, &records.thinned, worker.now()).await?;
+    let (last, first): (Vec<_>, Vec<_>) = records
+        .indexes
+        .iter()
+        .partition(|index| records.identifying.contains(index));
+    for command in hiding(&first).into_iter().chain(hiding(&last)) {
         propose(command).await?;
     }
+    for customer in rows.customers.iter().filter(|row| row.reference.is_some()) {
+        propose(nameless(customer.id, Some(None))).await?;
+    }
+    // Events that were made meanwhile can have an address or the reference.
+    api.cluster().barrier().await?;
+    usher_notices::personal::erase(&worker, whose).await?;
     // A node purges its log up to the last of these commands, and so also of what this erasure has changed.
     propose(Command::Erase(Box::default())).await?;
     api.cluster().barrier().await?;
@@ -132,17 +144,20 @@ fn texts(ledger: &Ledger, rows: &Rows, records: &Records<'_>) -> Vec<Personal> {
         .collect()
 }
 
+#[allow(clippy::option_option, reason = "as in the command")]
+fn nameless(id: CustomerId, reference: Option<Option<Arc<str>>>) -> Command {
+    Command::UpdateCustomer(UpdateCustomer {
+        id,
+        if_version: None,
+        name: Some(ERASED_CUSTOMER.into()),
+        email: Some(None),
+        reference,
+    })
+}
+
 /// The ordinary changes, which the audit log and the webhooks report.
 fn changes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> Vec<Command> {
-    let customers = rows.customers.iter().map(|row| {
-        Command::UpdateCustomer(UpdateCustomer {
-            id: row.id,
-            if_version: None,
-            name: Some(ERASED_CUSTOMER.into()),
-            email: Some(None),
-            reference: Some(None),
-        })
-    });
+    let customers = rows.customers.iter().map(|row| nameless(row.id, None));
     let people = rows.people.iter().map(|(row, ..)| Command::RemovePerson {
         id: row.id,
         if_version: None,
@@ -163,7 +178,7 @@ fn changes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> Vec<
     let rules = used.map(|row| Command::SetRules {
         license: row.license,
         if_version: Some(row.version),
-        rules: Arc::new(rules_without(whose, row)),
+        rules: Arc::new(api.cluster().ledger(|ledger| rules_without(ledger, whose, row))),
     });
     customers
         .chain(people)
@@ -176,14 +191,18 @@ fn changes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> Vec<
 }
 
 /// A customer's rules are removed. In place of a person, a rule gets an address that matches nobody, so it stays valid.
-fn rules_without(whose: &Whose, row: &LicenseRules) -> Rules {
+fn rules_without(ledger: &Ledger, whose: &Whose, row: &LicenseRules) -> Rules {
     if !whose.customers.is_empty() {
         return Rules::default();
     }
     let mut rules = Rules::clone(&row.rules);
     let members = rules.groups.iter_mut().map(|group| &mut group.members);
     let subjects = rules.rules.iter_mut().map(|rule| &mut rule.subjects).chain(members);
-    let named = subjects.flatten().flatten().filter(|subject| is_named(whose, subject));
+    let team = team_of(ledger, row.license);
+    let named = subjects
+        .flatten()
+        .flatten()
+        .filter(|subject| is_named(whose, subject, team));
     for (number, subject) in (u64::from(row.version) * 10_000..).zip(named) {
         *subject = Subject::User(erased_address(number).into());
     }

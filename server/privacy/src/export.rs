@@ -1,6 +1,8 @@
 //! The data of a customer or a person as JSON. It has no passwords, keys or other secrets.
 
+use licensing::audit::{AuditEvent, AuditLeaf};
 use licensing::catalogue::{License, LicenseStatus};
+use licensing::command::Command;
 use licensing::people::{Identity, Login, Person};
 use licensing::seat::ClientInfo;
 use licensing::sharing::{Requester, Subject};
@@ -13,7 +15,7 @@ use usher_node::personal::Whose;
 use utoipa::ToSchema;
 
 use crate::records::Records;
-use crate::rows::{Rows, is_named};
+use crate::rows::{Rows, is_named, team_of};
 
 /// The most audit records in one response.
 const RECORDS_MAX: usize = 10_000;
@@ -24,6 +26,7 @@ pub(crate) struct PersonalData {
     customers: Vec<Value>,
     /// With their logins, and their accounts at identity providers.
     people: Vec<Value>,
+    identity_providers: Vec<Value>,
     licenses: Vec<Value>,
     computers: Vec<Value>,
     sessions: Vec<Value>,
@@ -36,7 +39,7 @@ pub(crate) struct PersonalData {
     subscriptions: Vec<Value>,
     mails: Vec<Value>,
     webhook_events: Vec<Value>,
-    /// Up to 10,000, as in an export of the audit log.
+    /// Up to 10,000, as in an export of the audit log. `texts` has the names and addresses in a change.
     audit_records: Vec<Value>,
     /// The value of `after` for the next page; `null` on the last one.
     next_after: Option<u64>,
@@ -44,7 +47,7 @@ pub(crate) struct PersonalData {
 
 impl PersonalData {
     pub(crate) async fn of(api: &Api, whose: &Whose, after: Option<u64>) -> Result<Self, ApiError> {
-        let mut records = Records::new(whose);
+        let mut records = Records::new(api, whose);
         let first = |indexes: &[u64]| indexes.partition_point(|index| Some(*index) <= after);
         // The rows of the first page are found by all records.
         let is_enough = |indexes: &[u64]| after.is_some() && indexes.len() - first(indexes) > RECORDS_MAX;
@@ -63,7 +66,11 @@ impl PersonalData {
                 .audit(run[0]..run[0] + run.len() as u64, run.len())
                 .await;
             for record in found.map_err(ApiError::internal)? {
-                data.audit_records.push(usher_reports::audit::exported(&record)?);
+                let mut shown = usher_reports::audit::exported(&record)?;
+                if let Some(texts) = texts(&record.leaf) {
+                    shown["texts"] = texts;
+                }
+                data.audit_records.push(shown);
             }
         }
         Ok(data)
@@ -98,15 +105,21 @@ impl PersonalData {
             json!({"license": row.license.to_string(), "email": row.email, "assigned_at": Timestamp(row.assigned_at)})
         });
         let rules = rows.rules.iter().map(|row| {
+            let team = api.cluster().ledger(|ledger| team_of(ledger, row.license));
             let theirs = row
                 .rules
                 .subjects()
-                .filter(|it| !whose.customers.is_empty() || is_named(whose, it));
+                .filter(|it| !whose.customers.is_empty() || is_named(whose, it, team));
             json!({"license": row.license.to_string(), "values": theirs.filter_map(Subject::text).collect::<Vec<_>>()})
         });
         Self {
             customers: customers.collect(),
             people: rows.people.iter().map(person).collect(),
+            identity_providers: rows
+                .providers
+                .iter()
+                .map(|row| json!({"name": row.name, "issuer": row.issuer}))
+                .collect(),
             licenses: rows.licenses.iter().map(license).collect(),
             computers: computers.collect(),
             sessions: sessions.collect(),
@@ -123,6 +136,22 @@ impl PersonalData {
             ..Self::default()
         }
     }
+}
+
+/// What the audit log otherwise shows only in the bytes of a record.
+fn texts(leaf: &[u8]) -> Option<Value> {
+    let AuditEvent::Changed { command } = AuditLeaf::decode(leaf).ok()?.into_parts().0.event else {
+        return None;
+    };
+    Some(match command {
+        Command::CreateCustomer(it) => json!({"name": it.name, "email": it.email, "reference": it.reference}),
+        Command::UpdateCustomer(it) => json!({"name": it.name, "email": it.email, "reference": it.reference}),
+        Command::CreatePerson(it) => json!({"name": it.name, "email": it.email}),
+        Command::UpdatePerson(it) => json!({"name": it.name, "email": it.email}),
+        Command::AcceptInvitation(it) => json!({"name": it.name, "email": it.email}),
+        Command::CreateApiToken { name, .. } | Command::IssueApiToken { name, .. } => json!({"name": name}),
+        _ => return None,
+    })
 }
 
 fn person((row, logins, accounts): &(Person, Vec<Login>, Vec<Identity>)) -> Value {

@@ -1,6 +1,6 @@
 //! Which audit records have the personal data of a customer or a person. The records of plans, seats and dates have none.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use licensing::actor::Actor;
@@ -8,12 +8,11 @@ use licensing::audit::{AuditEvent, LeafV1};
 use licensing::cluster::Scope;
 use licensing::command::{About, Command};
 use licensing::erasure::{ERASED, ERASED_CUSTOMER, TextHash};
-use licensing::id::{ApiTokenId, HolderKey, LicenseId, ProviderId, SessionNo, SubjectHash};
-use licensing::people::User;
+use licensing::id::{ActivationNo, ApiTokenId, CustomerId, HolderKey, LicenseId, ProviderId, SessionNo, SubjectHash};
 use licensing::seat::EndCause;
-use licensing::sharing::Requester;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
+use usher_node::keyed_hash::LookupKey;
 use usher_node::personal::Whose;
 
 use crate::scan::scan;
@@ -21,29 +20,56 @@ use crate::scan::scan;
 /// The records of a subject, and what they lead to. They must be read in their order.
 pub(crate) struct Records<'a> {
     whose: &'a Whose,
+    lookup: &'a LookupKey,
     /// The index of the next record to read.
     next: u64,
     pub(crate) indexes: Vec<u64>,
-    /// The sessions of a person, and those whose end has a reason.
+    /// The sessions of a person, those on a license that has moved since, and those whose end has a reason.
     pub(crate) sessions: BTreeSet<SessionNo>,
     /// The addresses and reasons in refusals.
     pub(crate) texts: BTreeSet<TextHash>,
     pub(crate) tokens: BTreeSet<ApiTokenId>,
+    /// Those records that show whose address it is. An erasure needs them until its end.
+    pub(crate) identifying: BTreeSet<u64>,
+    /// The licenses whose figures are made from some of the records.
+    pub(crate) thinned: BTreeSet<LicenseId>,
+    /// The computers that were activated on the customer's licenses, and the named seats of its people. They stay when a license moves.
+    pub(crate) activations: BTreeSet<(LicenseId, ActivationNo)>,
+    pub(crate) seats: BTreeSet<(LicenseId, HolderKey)>,
+    /// The licenses that a team of the person has, or had at the time of the record.
+    of_teams: BTreeMap<LicenseId, CustomerId>,
     /// The licenses that the customer had at the time of the record.
     licenses: BTreeSet<LicenseId>,
     providers: BTreeSet<ProviderId>,
     accounts: BTreeSet<SubjectHash>,
     /// What the seats of a person were counted for.
     holders: BTreeSet<HolderKey>,
-    /// The last grant. Only the record after it names its user.
-    granted: Option<(u64, HolderKey)>,
+    /// The holders of their named seats, for each license that was asked about.
+    named: BTreeMap<LicenseId, Vec<HolderKey>>,
+    /// The records of the last grant so far, unless it is theirs. A later one can name its user.
+    grant: Option<Grant>,
     /// Whether the last record has linked one of their people to a provider.
     is_linked: bool,
 }
 
+struct Grant {
+    no: SessionNo,
+    holder: Option<HolderKey>,
+    indexes: Vec<u64>,
+}
+
 impl<'a> Records<'a> {
-    pub(crate) fn new(whose: &'a Whose) -> Self {
+    pub(crate) fn new(api: &'a Api, whose: &'a Whose) -> Self {
+        let mut of_teams = BTreeMap::new();
+        for team in &whose.teams {
+            api.cluster()
+                .ledger(|ledger| of_teams.extend(ledger.license_ids_of(*team).map(|id| (id, *team))));
+        }
         Self {
+            of_teams,
+            identifying: BTreeSet::new(),
+            activations: BTreeSet::new(),
+            seats: BTreeSet::new(),
             whose,
             next: 0,
             indexes: Vec::new(),
@@ -54,7 +80,10 @@ impl<'a> Records<'a> {
             providers: BTreeSet::new(),
             accounts: BTreeSet::new(),
             holders: BTreeSet::new(),
-            granted: None,
+            named: BTreeMap::new(),
+            grant: None,
+            lookup: api.lookup(),
+            thinned: BTreeSet::new(),
             is_linked: false,
         }
     }
@@ -64,6 +93,9 @@ impl<'a> Records<'a> {
         self.next = scan(api, self.next, |record, leaf| {
             if self.is_theirs(leaf) {
                 self.indexes.push(record.index);
+                self.thinned.extend(counted_for(&leaf.event));
+                self.identifying
+                    .extend(is_identifying(&leaf.event).then_some(record.index));
             }
             if is_enough(&self.indexes) {
                 return ControlFlow::Break(());
@@ -74,25 +106,79 @@ impl<'a> Records<'a> {
         Ok(())
     }
 
+    fn is_person(&self, address: Option<&str>, license: Option<&LicenseId>) -> bool {
+        let team = license.and_then(|license| self.of_teams.get(license)).copied();
+        address.is_some_and(|address| self.whose.is_person(address, team))
+    }
+
+    fn is_their_seat(&mut self, license: LicenseId, holder: HolderKey) -> bool {
+        let (whose, team) = (self.whose, self.of_teams.get(&license).copied());
+        let addresses = whose.addresses.iter().filter(|address| whose.is_person(address, team));
+        let holders = || {
+            addresses
+                .map(|address| self.lookup.address_holder(license, address))
+                .collect()
+        };
+        whose.customers.is_empty() && self.named.entry(license).or_insert_with(holders).contains(&holder)
+    }
+
+    /// A grant has several records, and all are theirs if one names them. Figures would be wrong with a part of them.
+    fn is_their_grant(
+        &mut self,
+        index: u64,
+        license: LicenseId,
+        no: SessionNo,
+        holder: Option<HolderKey>,
+        is_named: bool,
+    ) -> bool {
+        if self.licenses.contains(&license) {
+            let has_moved = !self.whose.licenses.contains(&license);
+            self.sessions.extend(has_moved.then_some(no));
+            return true;
+        }
+        if self.sessions.contains(&no) {
+            return true;
+        }
+        let mut grant = self.grant.take().filter(|grant| grant.no == no).unwrap_or(Grant {
+            no,
+            holder,
+            indexes: Vec::new(),
+        });
+        if is_named {
+            self.sessions.insert(no);
+            self.holders.extend(grant.holder.or(holder));
+            for earlier in grant.indexes {
+                self.indexes
+                    .insert(self.indexes.partition_point(|index| *index < earlier), earlier);
+            }
+        } else {
+            grant.indexes.push(index);
+            self.grant = Some(grant);
+        }
+        is_named
+    }
+
     fn is_theirs(&mut self, leaf: &LeafV1) -> bool {
-        let (granted, is_linked) = (self.granted.take(), std::mem::take(&mut self.is_linked));
+        let is_linked = std::mem::take(&mut self.is_linked);
         let is_by_them = matches!(leaf.actor, Actor::Person(id) if self.whose.people.contains(&id));
         match &leaf.event {
-            AuditEvent::Granted { license, holder, .. } => {
-                self.granted = Some((leaf.index, *holder));
-                self.licenses.contains(license)
+            AuditEvent::Granted {
+                license, no, holder, ..
+            } => {
+                let is_named = self.is_their_seat(*license, *holder);
+                self.is_their_grant(leaf.index, *license, *no, Some(*holder), is_named)
             }
-            AuditEvent::Identified { license, .. } if self.licenses.contains(license) => true,
-            AuditEvent::Identified { no, user, .. } => {
-                let is_theirs = is_user(self.whose, user);
-                if is_theirs {
-                    self.sessions.insert(*no);
-                    self.indexes.extend(granted.map(|(index, _)| index));
-                    self.holders.extend(granted.map(|(_, holder)| holder));
-                }
-                is_theirs
+            AuditEvent::Identified { license, no, user, .. } => {
+                let is_named = user.person.is_some_and(|person| self.whose.people.contains(&person))
+                    || self.is_person(user.email.as_deref(), Some(license));
+                self.is_their_grant(leaf.index, *license, *no, None, is_named)
             }
-            AuditEvent::Charged { license, no, .. } => self.licenses.contains(license) || self.sessions.contains(no),
+            AuditEvent::Charged {
+                license, no, requester, ..
+            } => {
+                let is_named = self.is_person(requester.user.as_deref(), Some(license));
+                self.is_their_grant(leaf.index, *license, *no, None, is_named)
+            }
             AuditEvent::Ended { license, no, cause, .. } => {
                 let is_theirs = self.licenses.contains(license) || self.sessions.contains(no);
                 if is_theirs && matches!(cause, EndCause::Revoked { .. }) {
@@ -100,11 +186,16 @@ impl<'a> Records<'a> {
                 }
                 is_theirs
             }
-            AuditEvent::Activated { license, .. } | AuditEvent::Deactivated { license, .. } => {
-                self.licenses.contains(license)
+            AuditEvent::Activated {
+                license, activation, ..
+            } => {
+                let is_theirs = self.licenses.contains(license);
+                self.activations.extend(is_theirs.then_some((*license, *activation)));
+                is_theirs
             }
+            AuditEvent::Deactivated { license, .. } => self.licenses.contains(license),
             AuditEvent::LeftQueue { license, requester, .. } => {
-                self.licenses.contains(license) || is_requester(self.whose, requester)
+                self.licenses.contains(license) || self.is_person(requester.user.as_deref(), Some(license))
             }
             AuditEvent::Refused {
                 license,
@@ -116,7 +207,10 @@ impl<'a> Records<'a> {
                 let is_theirs = is_by_them
                     || license.is_some_and(|license| self.licenses.contains(&license))
                     || holder.is_some_and(|holder| self.holders.contains(&holder))
-                    || text.is_some_and(|text| is_person(self.whose, text));
+                    || license
+                        .zip(*holder)
+                        .is_some_and(|(license, holder)| self.is_their_seat(license, holder))
+                    || self.is_person(text, license.as_ref());
                 self.texts.extend(text.filter(|_| is_theirs).map(TextHash::of));
                 is_theirs
             }
@@ -127,7 +221,7 @@ impl<'a> Records<'a> {
             AuditEvent::Changed {
                 command: Command::SignInByProvider(sign_in),
             } => {
-                let has_address = sign_in.email.as_deref().is_some_and(|it| is_person(self.whose, it));
+                let has_address = self.is_person(sign_in.email.as_deref(), None);
                 if is_linked || is_by_them || has_address {
                     self.accounts.insert(sign_in.subject);
                 }
@@ -146,6 +240,11 @@ impl<'a> Records<'a> {
             } else {
                 self.licenses.remove(&license);
             }
+            if whose.teams.contains(customer) {
+                self.of_teams.insert(license, *customer);
+            } else {
+                self.of_teams.remove(&license);
+            }
             false
         };
         match command {
@@ -161,14 +260,19 @@ impl<'a> Records<'a> {
             Command::AcceptInvitation(accept) => whose.people.contains(&accept.person),
             Command::SignIn(sign_in) => whose.people.contains(&sign_in.person),
             Command::AllowUserToken(allow) => whose.people.contains(&allow.person),
-            Command::AssignSeat { license, email, .. } | Command::UnassignSeat { license, email, .. } => {
-                (self.licenses.contains(license) || is_person(whose, email)) && **email != *erased_address(0)
+            Command::AssignSeat {
+                license, holder, email, ..
+            }
+            | Command::UnassignSeat { license, holder, email } => {
+                let is_on_theirs = self.licenses.contains(license);
+                self.seats
+                    .extend((is_on_theirs && whose.has_address(email)).then_some((*license, *holder)));
+                (is_on_theirs || self.is_person(Some(email), Some(license))) && **email != *erased_address(0)
             }
             // usher's own reasons are fixed texts.
             Command::SuspendLicense { license, .. } | Command::RevokeLicense { license, .. } => {
                 self.licenses.contains(license) && actor != Actor::System
             }
-            Command::Borrow(borrow) => self.licenses.contains(&borrow.license),
             Command::CreateApiToken { id, scope, .. } | Command::IssueApiToken { id, scope, .. } => {
                 let is_theirs =
                     matches!(scope, Scope::As(role) if role.customer().is_some_and(|it| whose.customers.contains(&it)));
@@ -185,19 +289,25 @@ impl<'a> Records<'a> {
     }
 }
 
-/// Whether an address is that of the one person who is meant. The addresses of a customer's people count only on its licenses,
-/// because they can also work for another customer.
-pub(crate) fn is_person(whose: &Whose, address: &str) -> bool {
-    whose.customers.is_empty() && whose.has_address(address)
+const fn counted_for(event: &AuditEvent) -> Option<LicenseId> {
+    match event {
+        AuditEvent::Granted { license, .. }
+        | AuditEvent::Identified { license, .. }
+        | AuditEvent::Charged { license, .. }
+        | AuditEvent::Activated { license, .. }
+        | AuditEvent::LeftQueue { license, .. } => Some(*license),
+        AuditEvent::Refused { license, .. } => *license,
+        _ => None,
+    }
 }
 
-pub(crate) fn is_user(whose: &Whose, user: &User) -> bool {
-    user.person.is_some_and(|person| whose.people.contains(&person))
-        || user.email.as_deref().is_some_and(|email| is_person(whose, email))
-}
-
-pub(crate) fn is_requester(whose: &Whose, requester: &Requester) -> bool {
-    requester.user.as_deref().is_some_and(|user| is_person(whose, user))
+fn is_identifying(event: &AuditEvent) -> bool {
+    matches!(
+        event,
+        AuditEvent::Changed {
+            command: Command::CreatePerson(_) | Command::UpdatePerson(_) | Command::AcceptInvitation(_)
+        }
+    )
 }
 
 /// What replaces an address. `number` keeps those in one list apart.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use licensing::activation::Activation;
 use licensing::catalogue::{Customer, License};
-use licensing::id::LicenseId;
+use licensing::id::{CustomerId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::people::{Identity, IdentityProvider, Login, Person, User};
 use licensing::seat::{Assignment, Session};
@@ -13,7 +13,7 @@ use usher_api::Api;
 use usher_api::http::page::ROWS_PER_LOCK;
 use usher_node::personal::Whose;
 
-use crate::records::{Records, is_person, is_requester};
+use crate::records::Records;
 
 /// Copies of their rows.
 #[derive(Default)]
@@ -95,6 +95,17 @@ impl Rows {
             });
             tokio::task::coop::consume_budget().await;
         }
+        let is_moved = |license: &LicenseId| !whose.licenses.contains(license);
+        for (license, no) in records.activations.iter().filter(|(license, _)| is_moved(license)) {
+            rows.activations
+                .extend(api.cluster().ledger(|ledger| ledger.activation(*license, *no).cloned()));
+        }
+        for (license, holder) in records.seats.iter().filter(|(license, _)| is_moved(license)) {
+            rows.assignments.extend(
+                api.cluster()
+                    .ledger(|ledger| ledger.assignment(*license, *holder).cloned()),
+            );
+        }
         if whose.customers.is_empty() {
             rows.add_mentions(api, whose).await;
         }
@@ -123,18 +134,27 @@ impl Rows {
         });
         for id in licenses.await {
             api.cluster().ledger(|ledger| {
-                let addresses = whose.addresses.iter().filter(|_| ledger.assigned(id) > 0);
+                let team = team_of(ledger, id);
+                let addresses = whose
+                    .addresses
+                    .iter()
+                    .filter(|it| ledger.assigned(id) > 0 && whose.is_person(it, team));
                 let holders: BTreeSet<_> = addresses.map(|it| api.lookup().address_holder(id, it)).collect();
                 self.assignments.extend(
                     holders
                         .into_iter()
                         .filter_map(|holder| ledger.assignment(id, holder).cloned()),
                 );
-                let tickets = ledger
-                    .tickets_of(id)
-                    .filter(|it| is_requester(whose, &it.demand.requester));
+                let tickets = ledger.tickets_of(id).filter(|it| {
+                    it.demand
+                        .requester
+                        .user
+                        .as_deref()
+                        .is_some_and(|user| whose.is_person(user, team))
+                });
                 self.tickets.extend(tickets.cloned());
-                let names_them = |row: &&LicenseRules| row.rules.subjects().any(|subject| is_named(whose, subject));
+                let names_them =
+                    |row: &&LicenseRules| row.rules.subjects().any(|subject| is_named(whose, subject, team));
                 self.rules.extend(ledger.rules(id).filter(names_them).cloned());
             });
             tokio::task::coop::consume_budget().await;
@@ -142,6 +162,10 @@ impl Rows {
     }
 }
 
-pub(crate) fn is_named(whose: &Whose, subject: &Subject) -> bool {
-    matches!(subject, Subject::User(address) if is_person(whose, address))
+pub(crate) fn team_of(ledger: &Ledger, license: LicenseId) -> Option<CustomerId> {
+    Some(ledger.license(license)?.customer)
+}
+
+pub(crate) fn is_named(whose: &Whose, subject: &Subject, team: Option<CustomerId>) -> bool {
+    matches!(subject, Subject::User(address) if whose.is_person(address, team))
 }

@@ -14,6 +14,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_licenses::catalogue::customers::customer_id;
 use usher_node::personal::Whose;
+use usher_people::sign_up::confirmed::confirmed_email;
 
 use crate::scan::scan;
 
@@ -33,6 +34,8 @@ struct Account {
     addresses: Vec<String>,
     /// Their last customer.
     customer: Option<CustomerId>,
+    /// The customers before it.
+    earlier: Vec<CustomerId>,
 }
 
 #[derive(Default)]
@@ -63,7 +66,11 @@ impl Accounts {
                 Command::CreatePerson(new) => self.note(new.id, Some(&new.email)).customer = new.role.customer(),
                 Command::UpdatePerson(new) => {
                     let account = self.note(new.id, new.email.as_deref());
-                    account.customer = new.role.map_or(account.customer, |role| role.customer());
+                    if let Some(role) = new.role {
+                        account
+                            .earlier
+                            .extend(std::mem::replace(&mut account.customer, role.customer()));
+                    }
                 }
                 Command::AcceptInvitation(accept) => _ = self.note(accept.person, accept.email.as_deref()),
                 Command::SignInByProvider(sign_in) => _ = linked.map(|id| self.note(id, sign_in.email.as_deref())),
@@ -99,6 +106,13 @@ impl Subject {
         }
     }
 
+    pub(crate) fn id(&self, whose: &Whose) -> Option<String> {
+        match self {
+            Self::Customer(id) => Some(id.to_string()),
+            Self::Person(_) | Self::Address(_) => whose.people.first().map(ToString::to_string),
+        }
+    }
+
     /// Everything by which their data is recognised.
     pub(crate) async fn whose(&self, api: &Api) -> Result<Whose, ApiError> {
         let mut whose = Whose::default();
@@ -129,13 +143,34 @@ impl Subject {
             let holder = api.cluster().ledger(|ledger| Some(ledger.person_by_email(address)?.id));
             holder.is_some_and(|holder| !whose.people.contains(&holder))
         };
+        let teams = accounts
+            .all
+            .values()
+            .flat_map(|it| it.earlier.iter().chain(&it.customer));
+        whose.teams.extend(teams);
         let earlier = accounts.all.into_values().flat_map(|account| account.addresses);
         let earlier: Vec<_> = earlier
             .chain(accounts.contacts)
             .filter(|address| !is_others(address))
             .collect();
         whose.addresses.extend(earlier);
+        if whose.customers.is_empty() && !whose.teams.is_empty() {
+            whose.unconfirmed = &whose.addresses - &api.cluster().ledger(|ledger| self.proven(ledger, &whose));
+        }
         Ok(whose)
+    }
+
+    /// The address that staff have asked for, and those that the person has confirmed.
+    fn proven(&self, ledger: &Ledger, whose: &Whose) -> BTreeSet<String> {
+        let mut proven = BTreeSet::new();
+        if let Self::Address(address) = self {
+            proven.insert(address.clone());
+        }
+        for id in &whose.people {
+            proven.extend(ledger.identities_of(*id).map(|identity| identity.email.to_lowercase()));
+            proven.extend(confirmed_email(ledger, *id).map(|address| address.to_lowercase()));
+        }
+        proven
     }
 
     fn add_present(&self, ledger: &Ledger, whose: &mut Whose) {
@@ -149,6 +184,7 @@ impl Subject {
         };
         for person in people {
             whose.people.insert(person.id);
+            whose.teams.extend(person.role.customer());
             let verified = ledger.identities_of(person.id).map(|identity| &identity.email);
             whose
                 .addresses

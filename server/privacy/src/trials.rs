@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use licensing::audit::{AuditLeaf, Topic};
+use licensing::audit::{AuditEvent, AuditLeaf, Topic};
 use licensing::command::Proposal;
 use licensing::erasure::Personal;
 use licensing::history::days_before;
@@ -14,6 +14,7 @@ use licensing::version::Feature;
 use storage::checkpoint::Order;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
+use usher_node::personal::note_thinned;
 
 use crate::erase::{apply, blanking, hiding};
 use crate::rows::activations;
@@ -46,6 +47,11 @@ pub async fn run(api: Api) {
     }
 }
 
+/// Before cluster version 4, the start of a trial was recorded with the name.
+fn is_named_start(leaf: &[u8]) -> bool {
+    matches!(AuditLeaf::decode(leaf), Ok(AuditLeaf::WithHost { content, .. }) if matches!(content.event, AuditEvent::Activated { .. }))
+}
+
 /// Erases the names of trials that ended before this time, and the records with a name that are older.
 async fn erase_before(api: &Api, before: At, next: &mut BTreeMap<LicenseId, u64>) -> Result<(), ApiError> {
     let history = api.cluster().latest_history().await.map_err(ApiError::internal)?;
@@ -61,6 +67,7 @@ async fn erase_before(api: &Api, before: At, next: &mut BTreeMap<LicenseId, u64>
         });
         let rows: Vec<_> = rows.iter().map(|row| Personal::Activation(license, row.no)).collect();
         let (mut from, mut indexes) = (next.get(&license).copied().unwrap_or(0), Vec::new());
+        let mut has_starts = false;
         while from < end {
             let topics = vec![
                 Topic::Activations(license),
@@ -74,6 +81,10 @@ async fn erase_before(api: &Api, before: At, next: &mut BTreeMap<LicenseId, u64>
             from = records.last().map_or(end, |last| last.index + 1);
             let has_name = |leaf: &[u8]| matches!(AuditLeaf::decode(leaf), Ok(AuditLeaf::WithHost { .. }));
             indexes.extend(records.iter().filter(|it| has_name(&it.leaf)).map(|it| it.index));
+            has_starts |= records.iter().any(|it| is_named_start(&it.leaf));
+        }
+        if has_starts {
+            note_thinned(&api.worker(), &[license].into(), before).await?;
         }
         for command in blanking(&rows).into_iter().chain(hiding(&indexes)) {
             apply(api, Proposal::by_system(command)).await?;

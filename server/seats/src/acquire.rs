@@ -246,8 +246,8 @@ async fn acquire(
         (Outcome::Queued(place), _) => Ok(Answered::Queued(Queued::of(&call.session, *place))),
         (Outcome::Rejected(rejection), _) => {
             // The key of a trial is public, so its refusals are not recorded, and show no counts.
-            let asker = |ledger: &Ledger| ledger.asker(&command).filter(|_| !ledger.is_trial(license));
-            let holder = api.cluster().ledger(asker);
+            let refused_holder = |ledger: &Ledger| ledger.asker(&command).filter(|_| !ledger.is_trial(license));
+            let holder = api.cluster().ledger(refused_holder);
             let url = holder.and_then(|holder| explanation_url(api, license, holder, &applied, rejection));
             Err(marked(refused(api, rejection.clone(), |_| Some(license))).explanation_url(url))
         }

@@ -161,7 +161,8 @@ impl Owner {
         {
             return Self::default();
         }
-        let name = ledger.customer(license.customer).map(|customer| &customer.name);
+        let buyer = usher_people::sign_up::unopened::claimed_from(ledger, license).unwrap_or(license.customer);
+        let name = ledger.customer(buyer).map(|customer| &customer.name);
         Self {
             licensee: name.filter(|name| !name.contains('@')).cloned(),
             key_hint: Some(Arc::clone(&license.key_hint)).filter(|hint| !hint.is_empty()),

@@ -94,7 +94,7 @@ Examples:
     /// Change when one computer's trial ends
     #[command(after_help = "\
 Example:
-  usher license extend-trial lic_… act_… --until 7d")]
+  usher license extend-trial lic_… act_… --until 2027-03-31")]
     ExtendTrial {
         #[command(flatten)]
         which: Which,

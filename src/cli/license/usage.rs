@@ -164,6 +164,12 @@ fn on_record(answer: &Value) -> String {
     if answer["idle"]["complete"] != false {
         return String::new();
     }
+    if answer["idle"]["erased_at"].is_string() {
+        return format!(
+            "without the sessions that were erased on {}",
+            minute(answer, "/idle/erased_at").as_text()
+        );
+    }
     match answer["idle"]["kept_from"].as_str() {
         Some(_) => format!("since {}", minute(answer, "/idle/from").as_text()),
         None => "incomplete on this node; another node may have more".to_owned(),

@@ -55,7 +55,7 @@ impl Wal {
         file.write_at(offset(BLOCKS), &last_block(store))
             .context(FILE, "create")?;
         file.sync().context(FILE, "sync")?;
-        Ok(Self::without_room(file, 0, [NO_ENTRY; BLOCKS]))
+        Ok(Self::without_room(file, 0, &[NO_ENTRY; BLOCKS]))
     }
 
     /// Opens the file and returns the records of `cycle`. It has no room before the next cycle begins, because a torn
@@ -70,15 +70,15 @@ impl Wal {
         check_last_block(&bytes[BLOCKS * BLOCK_BYTES..], store)?;
         let is_blank = |block: usize| bytes[block * BLOCK_BYTES..][..BLOCK_BYTES] == [0; BLOCK_BYTES];
         let lowest = std::array::from_fn(|block| if is_blank(block) { NO_ENTRY } else { 0 });
-        Ok((Self::without_room(file, cycle, lowest), records(&bytes, cycle)?))
+        Ok((Self::without_room(file, cycle, &lowest), records(&bytes, cycle)?))
     }
 
-    const fn without_room(file: Box<dyn File>, cycle: u64, lowest: [u64; BLOCKS]) -> Self {
+    const fn without_room(file: Box<dyn File>, cycle: u64, lowest: &[u64; BLOCKS]) -> Self {
         Self {
             file,
             cycle,
             next: BLOCKS,
-            lowest,
+            lowest: *lowest,
         }
     }
 

@@ -118,6 +118,7 @@ fn the_random_commands_fill_every_table() {
         ),
         (None, Command::ReplaceKey(replace)),
         (None, Command::WriteDocuments(Box::new(write))),
+        (None, Command::Erase(Box::default())),
     ]);
     tables.extend(business.ledger.rows().map(|row| row.key().table()));
     let grant = InstallGrant {

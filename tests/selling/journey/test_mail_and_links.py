@@ -117,7 +117,7 @@ def test_an_account_at_a_provider_ends_the_sign_in_with_a_link(shop: Shop, tab: 
         tab.page.goto(f"{shop.url}/portal")
         continue_as(tab, "grace")
         tab.sees("Licenses")
-        assert visitor.call("POST", "/sign-in/link/finish", {"secret": secret}).status == 410
+        assert visitor.call("POST", "/sign-in/link/finish", {"secret": secret}).status == 403
         for email in emails:
             visitor.must("POST", "/sign-in/link", {"email": email})
         shop.mailed("/sign-in-link#")

@@ -19,6 +19,7 @@ from .balancer import balancer
 from .shop import BUYER, Shop, pay
 from .tab import PHONE, Tab
 
+LINK = r"http\S+/sign-in-link#\S+"
 NEXT_VERSION = (datetime.now(UTC) + timedelta(days=400)).date()
 
 
@@ -61,7 +62,7 @@ def live_on(shop: Shop, tab: Tab, key: str, options: dict) -> None:
     tab.page.goto(refused.value.renewal_url)
     tab.fill("E-mail", BUYER)
     tab.press("Mail me a sign-in link")
-    tab.page.goto(shop.mailed(r"http\S+/sign-in-link#\S+")[0])
+    tab.page.goto(shop.mailed(LINK)[0])
     tab.inspect("phone-link")
     tab.press("Sign in")
     tab.press("Continue to payment")
@@ -123,6 +124,33 @@ def test_a_visitor_has_a_key_on_the_third_screen(shop: Shop, nodes: ThreeNodes, 
     tab.inspect("phone-guest-key")
     until(lambda: nodes.cluster.wait_until_agreed(), "the nodes")
     live_on(shop, tab, key, options)
+
+
+def test_a_second_purchase_joins_the_account_from_its_own_link(shop: Shop, tab: Tab) -> None:
+    for plan in ("Home", "Max"):
+        login = tab.page.context.cookies()
+        tab.page.context.clear_cookies()
+        tab.page.goto(f"{shop.url}/buy?product=studio")
+        tab.press(f"Buy {plan}")
+        tab.fill("Email", BUYER)
+        tab.fill("Cardholder name", "Ada Lovelace")
+        pay(tab, "Pay")
+        tab.key()
+        tab.page.context.add_cookies(login)
+        page = tab.page.get_by_role("link", name="sign in", exact=True).get_attribute("href")
+        tab.page.goto(f"{shop.url}{page}")
+        if plan == "Home":
+            tab.fill("E-mail", BUYER)
+            tab.press("Mail me a sign-in link")
+            tab.page.goto(shop.mailed(LINK)[0])
+        else:
+            tab.sees("This license is not in your account")
+            tab.inspect("phone-other-purchase")
+            tab.press("Mail me a link")
+            tab.page.goto(until(lambda: shop.mailed(LINK)[1:], "the second link")[0])
+            tab.page.get_by_role("checkbox").check()
+        tab.press("Sign in")
+        tab.sees(f"Studio {plan}", "Show key")
 
 
 def test_an_imported_customer_does_the_same(

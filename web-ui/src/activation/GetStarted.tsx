@@ -87,7 +87,7 @@ function WhomToAsk({ hint, admins }: { hint: string; admins?: Activation['admins
           Ask <TeamAdmins admins={admins} /> for the key. It ends with {hint}.
         </>
       ) : (
-        `Your key ends with ${hint}. It cannot be shown again: get it from the message that it came in, or from a colleague who uses it.`
+        `Your key ends with ${hint}. It cannot be shown again. If you have lost it, choose New key on the page of this license.`
       )}
     </Text>
   );

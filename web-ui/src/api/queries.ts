@@ -67,6 +67,7 @@ export function pages<T>(key: unknown[], read: (cursor?: string) => Promise<Page
 const nonEmpty = (text?: string) => text || undefined;
 
 export const queries = {
+  signInLinks: queryOptions({ queryKey: ['sign-in-link'], queryFn: () => body(api.GET('/api/v1/sign-in/link')) }),
   cluster: queryOptions({
     queryKey: ['cluster'],
     queryFn: () => body(api.GET('/api/v1/cluster')),

@@ -2880,7 +2880,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Buy a plan without an account: send the buyer to `checkout_url`. The response sets the cookie that gets the key afterwards. */
+        /** Buy a plan without an account: send the buyer to the payment page. The response sets the cookie that gets the key afterwards. */
         post: operations["start_guest_purchase"];
         delete?: never;
         options?: never;
@@ -3422,6 +3422,7 @@ export interface components {
         AboutFigure: {
             /** @description Whether this node has the complete history of the requested period. */
             complete: boolean;
+            erased_at?: components["schemas"]["Timestamp"] | null;
             /** @description The start of the period. It is not before the start of the license or of the retained history. */
             from: components["schemas"]["Timestamp"];
             kept_from?: components["schemas"]["Timestamp"] | null;
@@ -4392,6 +4393,8 @@ export interface components {
             audit_records: number;
             /** @description Activated computers. They lose their names, and keep working. */
             computers: number;
+            /** @description The id of the customer or the person, if there is one. Keep it, to repeat the erasure after a restore. */
+            id?: string | null;
             /** @description The customer's name, or the addresses of the person. */
             name: string;
             named_seats: number;
@@ -5489,6 +5492,7 @@ export interface components {
         };
         /** @description A link that signs in. */
         LinkLogin: {
+            account?: components["schemas"]["CustomerId"] | null;
             /** @description Must be `true` if the preview has `leaves_team`. */
             leave_team?: boolean;
             /** @description The part of the link after the `#`. */
@@ -7727,10 +7731,11 @@ export interface components {
         };
         /** @description What is stored about a customer or a person. After the first page, only `audit_records` has items. */
         PersonalData: {
-            /** @description Up to 10,000, as in an export of the audit log. */
+            /** @description Up to 10,000, as in an export of the audit log. `texts` has the names and addresses in a change. */
             audit_records: unknown[];
             computers: unknown[];
             customers: unknown[];
+            identity_providers: unknown[];
             licenses: unknown[];
             mails: unknown[];
             named_seats: unknown[];
@@ -8194,7 +8199,7 @@ export interface components {
         };
         /** @description Purchases to add to an account. */
         PurchaseClaim: {
-            /** @description The id of its `account`. */
+            /** @description The id of its `account`. If the preview has `opens`, it can also be one of its purchases. */
             account: components["schemas"]["CustomerId"];
             /** @description The ids of `purchases` in the link's preview. */
             purchases: components["schemas"]["CustomerId"][];
@@ -9016,6 +9021,8 @@ export interface components {
             email: string;
             /** @description The name of a team that has added the address without a confirmation. Signing in leaves it, and needs `leave_team`. */
             leaves_team?: string | null;
+            /** @description Whether there is no account yet. `account` is then like one of `purchases`, and the buyer chooses which to open. */
+            opens: boolean;
             /** @description The addresses of up to ten admins of the account, apart from this one. They would manage added purchases. */
             other_admins: string[];
             /** @description Further purchases with this address that have no account. Anybody may have made them. */

@@ -88,6 +88,7 @@ function Upgrade({ license, upgrade, price }: { license: License; upgrade: Schem
 function MoreSeats({ offer, ...props }: { license: License; offer: Offer; price: Price; onClose: () => void }) {
   const [packs, setPacks] = useState(1);
   const noun = seatNoun(props.license);
+  const until = props.license.updates_until;
   const { limit, overage, extra } = props.license.seats;
   const bought = limit - overage - (extra?.seats ?? 0);
   const most = Math.min(PACKS_MAX, Math.max(1, Math.floor((offer.seats_max - bought) / offer.seats)));
@@ -107,6 +108,11 @@ function MoreSeats({ offer, ...props }: { license: License; offer: Offer; price:
         onChange={(event) => setPacks(Number(event.currentTarget.value))}
         data-autofocus
       />
+      {until && (
+        <Text size="sm">
+          They get the same versions as your other {noun}s: those released until {dateText(until, UTC)}.
+        </Text>
+      )}
     </Payment>
   );
 }

@@ -58,7 +58,11 @@ export function CustomerForm(props: {
       <TextInput label="Name" placeholder="Example GmbH" data-autofocus {...form.getInputProps('name')} />
       <TextInput
         label="E-mail"
-        description="Contact address. Optional."
+        description={
+          customer?.email && form.values.email.trim() !== customer.email
+            ? `Mails go to the new address. Its people keep their logins, the keys that ${customer.email} got stay valid, and Stripe keeps its own address.`
+            : 'Contact address. Optional.'
+        }
         type="email"
         {...form.getInputProps('email')}
       />

@@ -5,14 +5,14 @@ import { api, body } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
-import { seatCount } from '../format/seats';
+import { seatCount, seatNoun } from '../format/seats';
 import { addMonths, dateInputValue, endOfDay, today } from '../format/time';
 import { FormDialog } from '../ui/FormDialog';
 import { LastDayInput } from './LastDayInput';
 import { useConflict } from './useConflict';
 import { useFieldErrors } from './useFieldErrors';
 
-const SEATS = 'Enter 1 to 10,000,000 seats.';
+const SEATS = 'Enter a number from 1 to 10,000,000.';
 const DATE = 'Choose today or a later date.';
 
 const toValues = ({ seats: { extra } }: License) => ({
@@ -21,6 +21,7 @@ const toValues = ({ seats: { extra } }: License) => ({
 });
 
 export function ExtraSeatsForm({ license, onClose }: { license: License; onClose: () => void }) {
+  const noun = seatNoun(license);
   const form = useForm({
     initialValues: toValues(license),
     validate: { seats: (seats) => (Number(seats) > 0 ? null : SEATS), until: (date) => (date ? null : DATE) },
@@ -38,15 +39,15 @@ export function ExtraSeatsForm({ license, onClose }: { license: License; onClose
         params: { path: { id: base.id }, header },
         body: { seats: Number(seats), until: endOfDay(until), if_version: base.version },
       }),
-    successMessage: () => 'The extra seats were saved.',
+    successMessage: () => `The extra ${noun}s were saved.`,
     onDone: onClose,
   });
   const error = useFieldErrors(form, save.error, { seats: { message: SEATS }, until: { message: DATE } });
   const { limit, overage, extra } = base.seats;
-  const regular = seatCount(limit - overage - (extra?.seats ?? 0));
+  const regular = seatCount(limit - overage - (extra?.seats ?? 0), noun);
   return (
     <FormDialog
-      title="Extra seats until a date"
+      title={`Extra ${noun}s until a date`}
       submit="Save"
       busy={save.isPending}
       error={error}
@@ -55,7 +56,7 @@ export function ExtraSeatsForm({ license, onClose }: { license: License; onClose
       onClose={onClose}
     >
       <NumberInput
-        label="Extra seats"
+        label={`Extra ${noun}s`}
         description={`In addition to the license's ${regular}.`}
         min={1}
         allowDecimal={false}

@@ -49,17 +49,24 @@ function Ended() {
 
 type Preview = Schemas['SignInLinkPreview'];
 
+const offered = (link: Preview) => (link.opens ? [link.account, ...link.purchases] : link.purchases);
+const licensesText = ({ licenses }: Preview['account']) => licenses.join(', ') || 'the account';
+const originText = ({ name, created_at }: Preview['account']) => `${name}, ${dateText(created_at)}`;
+
 function Confirm({ secret, link }: { secret: string; link: Preview }) {
   // A server of an earlier release sends only the address and the next page.
-  const { email, signs_in = true, leaves_team, purchases = [] } = link;
+  const { email, signs_in = true, leaves_team, opens, purchases = [] } = link;
+  const mustChoose = opens && purchases.length > 0;
   const [code, setCode] = useState('');
   const [chosen, setChosen] = useState<string[]>([]);
   const [leaves, setLeaves] = useState(false);
   const finish = useMutation<unknown, Problem>({
     mutationFn: async () => {
-      const claim = { secret, purchases: chosen, account: link.account?.id };
-      if (chosen.length > 0) await body(api.POST('/api/v1/sign-in/link/claim', { body: claim }));
-      const login = { secret, totp: code.trim() || undefined, leave_team: leaves || undefined };
+      const account = mustChoose ? offered(link).find(({ id }) => chosen.includes(id))?.id : undefined;
+      const added = chosen.filter((id) => id !== account);
+      const claim = { secret, purchases: added, account: account ?? link.account?.id };
+      if (added.length > 0) await body(api.POST('/api/v1/sign-in/link/claim', { body: claim }));
+      const login = { secret, account, totp: code.trim() || undefined, leave_team: leaves || undefined };
       if (signs_in) await body(api.POST('/api/v1/sign-in/link/finish', { body: login }));
     },
     onSuccess: () => location.replace(SERVER_URL + link.return_to),
@@ -84,13 +91,19 @@ function Confirm({ secret, link }: { secret: string; link: Preview }) {
               onChange={(event) => setLeaves(event.currentTarget.checked)}
             />
           )}
+          {opens && !mustChoose && (
+            <Text size="sm">
+              This opens {licensesText(link.account)} of {originText(link.account)}. If you do not know it, close this
+              page.
+            </Text>
+          )}
           {purchases.length > 0 && <Purchases link={link} chosen={chosen} onChange={setChosen} />}
           <OneTimeCode error={finish.error} value={code} onChange={setCode} />
           <Button
             type="submit"
             size="sm"
             variant="filled"
-            disabled={Boolean(leaves_team) && !leaves}
+            disabled={(Boolean(leaves_team) && !leaves) || (mustChoose && chosen.length === 0)}
             loading={finish.isPending || finish.isSuccess}
           >
             {signs_in ? 'Sign in' : 'Continue'}
@@ -105,18 +118,18 @@ function Purchases({ link, chosen, onChange }: { link: Preview; chosen: string[]
   const admins = link.other_admins.length > 0 ? ` Its admins then manage them: ${link.other_admins.join(', ')}.` : '';
   return (
     <Checkbox.Group
-      label={`Add purchases to the account of ${link.account.name}`}
+      label={link.opens ? 'Which purchases are yours?' : `Add purchases to the account of ${link.account.name}`}
       description={`They were made with your address. Choose only those that you know.${admins}`}
       value={chosen}
       onChange={onChange}
     >
       <Stack gap="xs" my="xs">
-        {link.purchases.map(({ id, name, licenses, created_at }) => (
+        {offered(link).map((each) => (
           <Checkbox
-            key={id}
-            value={id}
-            label={licenses.join(', ') || 'No license yet'}
-            description={`${name}, ${dateText(created_at)}`}
+            key={each.id}
+            value={each.id}
+            label={each.licenses.join(', ') || 'No license'}
+            description={originText(each)}
           />
         ))}
       </Stack>

@@ -154,8 +154,15 @@ function OfLicense({ license }: { license: License }) {
 }
 
 /** Explains why the figures start later than requested. */
-function Missing({ peaks: { complete, from, kept_from }, asked }: { peaks: Peaks; asked: string }) {
+function Missing({ peaks: { complete, from, kept_from, erased_at }, asked }: { peaks: Peaks; asked: string }) {
   if (complete) return null;
+  if (erased_at) {
+    return (
+      <Status tone="quiet">
+        Personal data was erased on {dateText(erased_at, UTC)}. Its sessions are not counted.
+      </Status>
+    );
+  }
   const isDropped = kept_from != null && Date.parse(kept_from) > Date.parse(asked);
   if (isDropped && Date.parse(from) === Date.parse(kept_from)) {
     return <Status tone="quiet">History before {dateText(kept_from, UTC)} was deleted, as set under Settings.</Status>;

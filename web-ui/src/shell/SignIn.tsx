@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Link, useLocation } from '@tanstack/react-router';
 import { useState } from 'react';
 import { billing } from '../api/billing';
-import { api, body } from '../api/client';
+import { queries } from '../api/queries';
 import { signInByPassword, signInByToken } from '../auth/login';
 import { Callout } from '../ui/Callout';
 import { ErrorMessage } from '../ui/ErrorMessage';
@@ -109,7 +109,7 @@ export function ByPassword() {
   const [email, setEmail] = useState('');
   const [password, setPassword] = useState('');
   const [code, setCode] = useState('');
-  const links = useQuery({ queryKey: ['sign-in-link'], queryFn: () => body(api.GET('/api/v1/sign-in/link')) });
+  const links = useQuery(queries.signInLinks);
   const { busy, error, submit } = useSignedOutForm(() =>
     signInByPassword(email.trim(), password, code.trim() || undefined),
   );
@@ -141,8 +141,9 @@ export function ByPassword() {
         </Button>
         {links.data?.by_mail && (
           <LinkRequest key={email} path="/api/v1/sign-in/link" email={email.trim()} label="Mail me a sign-in link">
-            If <b>{email.trim()}</b> has bought from us, or has a confirmed account, we are sending it a link that works
-            for 15 minutes. If none arrives, sign in as you did before.
+            If <b>{email.trim()}</b> has bought {links.data.all_customers ? 'from us' : 'in this shop'}, or has a
+            confirmed account, we are sending it a link that works for 15 minutes. If none arrives, use your password or
+            your invitation, or contact us.
           </LinkRequest>
         )}
       </Stack>

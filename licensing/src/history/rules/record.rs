@@ -18,12 +18,14 @@ impl Ledger {
     /// Appends a leaf with the name of the client's computer, if it reported one.
     pub(crate) fn record_of_client(&mut self, actor: Actor, client: Option<&ClientInfo>, event: AuditEvent) {
         let index = self.meta.audit.size();
-        // The figures of trials need these records for longer than the names are kept.
-        let is_of_trial = matches!(
-            event,
-            AuditEvent::Activated { license, .. } | AuditEvent::Deactivated { license, .. } if self.is_trial(license)
-        );
-        let client = client.filter(|_| !(is_of_trial && self.supports(Feature::Erasure)));
+        let is_nameless = match event {
+            // The figures of trials need these records for longer than the names are kept.
+            AuditEvent::Activated { license, .. } | AuditEvent::Deactivated { license, .. } => {
+                self.is_trial(license) || self.license(license).is_some_and(|row| self.is_erased(row.customer))
+            }
+            _ => false,
+        };
+        let client = client.filter(|_| !(is_nameless && self.supports(Feature::Erasure)));
         let content = LeafV1 {
             index,
             seq: self.meta.seq,

@@ -5,7 +5,6 @@
 mod entry;
 mod record;
 mod shapes;
-mod shown_id;
 mod table;
 
 pub use entry::{Entry, Proposal, Request};

@@ -2,6 +2,7 @@
 
 use crate::catalogue::LicenseStatus;
 use crate::command::Command;
+use crate::erasure::Personal;
 use crate::id::{LicenseId, SessionNo};
 use crate::laws::broken::{Verdict, require};
 use crate::laws::step::Step;
@@ -9,7 +10,7 @@ use crate::ledger::Ledger;
 use crate::outcome::{Allowance, Outcome};
 use crate::seat::EndCause;
 use crate::sharing::laws::count::{Excess, Shares, Sums, Use, amounts, granted, plain_seat, used_by_pools};
-use crate::sharing::{Counter, Tenure};
+use crate::sharing::{Charge, Counter, Tenure};
 
 /// UnitsNeverOversold: no command raises the use of a unit above its amount. Only a grant adds a use, and no use
 /// changes while its session lives.
@@ -18,7 +19,10 @@ pub(crate) fn units_never_oversold(step: Step<'_>) -> Verdict {
         let before = use_before(step, row.license, row.session);
         let is_lawful = before.map_or_else(
             || new_grant(step).is_some_and(|grant| grant.session == row.session),
-            |before| row.demand.charges.iter().all(|charge| before.charges.contains(charge)),
+            |before| {
+                let remaining = remaining_charges(step, row.session, before);
+                row.demand.charges.iter().all(|charge| remaining.contains(charge))
+            },
         );
         require("UnitsNeverOversold", is_lawful, || format!("{row:?} was {before:?}"))?;
     }
@@ -61,7 +65,8 @@ pub(crate) fn refusal_changes_no_count(step: Step<'_>) -> Verdict {
 pub(crate) fn ghosts_keep_their_units(step: Step<'_>) -> Verdict {
     let Step { before, after, .. } = step;
     for (no, one) in before.shares.values().flat_map(|shares| &shares.uses) {
-        let units: Vec<_> = one.charges.iter().filter(|it| it.counter != Counter::Seats).collect();
+        let charges = remaining_charges(step, *no, one);
+        let units: Vec<_> = charges.iter().filter(|it| it.counter != Counter::Seats).collect();
         let is_revoked = matches!(cause(after, *no), Some(EndCause::Revoked { .. }));
         let until = match one.tenure {
             Tenure::Ghost { until } => Some(until),
@@ -82,7 +87,7 @@ pub(crate) fn ghosts_keep_their_units(step: Step<'_>) -> Verdict {
             (None, _) if units.is_empty() => true,
             (None, None) => after.session(*no).is_none(),
             (None, Some(until)) => until <= after.at() || is_ended_early,
-            (Some(row), None) => after.session(*no).is_some() && row.demand.charges == one.charges,
+            (Some(row), None) => after.session(*no).is_some() && row.demand.charges == charges,
             (Some(row), Some(until)) => {
                 let is_ghost =
                     matches!(row.tenure, Tenure::Ghost { until: own } if own == until || step.set_back_to().is_some());
@@ -94,6 +99,17 @@ pub(crate) fn ghosts_keep_their_units(step: Step<'_>) -> Verdict {
         })?;
     }
     Ok(())
+}
+
+/// The limit for each user is counted by a name, which an erasure removes.
+fn remaining_charges(step: Step<'_>, no: SessionNo, before: &Use) -> Vec<Charge> {
+    let is_done = step.applied.outcome == Outcome::Done && !step.is_remembered();
+    let is_erased = matches!(&step.proposal.command, Command::Erase(erase) if is_done && erase.rows.contains(&Personal::Session(no)));
+    let remaining = |charge: &Charge| Charge {
+        each: charge.each.clone().filter(|_| !is_erased),
+        ..charge.clone()
+    };
+    before.charges.iter().map(remaining).collect()
 }
 
 /// WithinGrant, for units: the pools of an allotment together neither have nor use more than the grant.

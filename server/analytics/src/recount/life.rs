@@ -278,6 +278,7 @@ impl Life {
             events,
             complete: true,
             kept_from: None,
+            erased_at: None,
             valid: None,
         }
     }

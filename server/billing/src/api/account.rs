@@ -17,6 +17,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
 use usher_node::documents::{self, Document, Stored, Transaction, id_of};
+use usher_people::sign_up::unopened::claimed_from;
 use utoipa::ToSchema;
 
 use super::connection::conflict;
@@ -117,8 +118,9 @@ fn earlier_payer(ledger: &Ledger, customer: id::CustomerId) -> Option<String> {
             let payment = Payment::of_license(ledger, license)?;
             (payment.live, payment.order.customer, payment.payer?)
         };
-        // A license that was moved here was paid by another customer.
-        (is_live == live && buyer == customer).then_some(payer)
+        // A license that was moved or added here was paid by another customer.
+        let is_own = buyer == customer && claimed_from(ledger, ledger.license(license)?).is_none();
+        (is_live == live && is_own).then_some(payer)
     })
 }
 

@@ -32,12 +32,12 @@ impl BillingApi {
             let form = self.checkout(stripe, form, page, None).await;
             return Ok(stripe.post("checkout/sessions", form, key).await?);
         };
-        let mut found = Vec::<Created>::new();
-        if self.cluster().ledger(Settings::of).promotion_codes {
-            found = stripe
-                .list("promotion_codes", Form::of("code", code).with("active", true))
-                .await?;
+        if !self.cluster().ledger(Settings::of).promotion_codes {
+            return Err(ApiError::field("code", "this shop has not turned on discount codes"));
         }
+        let found: Vec<Created> = stripe
+            .list("promotion_codes", Form::of("code", code).with("active", true))
+            .await?;
         let discount = found
             .first()
             .ok_or_else(|| ApiError::field("code", "this discount code is unknown or has ended"))?;

@@ -9,7 +9,6 @@ use licensing::id::CustomerId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use serde::Deserialize;
-use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::extract::Json;
 use usher_api::http::id::{self, Id};
@@ -34,7 +33,7 @@ pub(crate) struct PurchaseClaim {
     /// The ids of `purchases` in the link's preview.
     #[schema(max_items = 20)]
     purchases: Vec<id::CustomerId>,
-    /// The id of its `account`.
+    /// The id of its `account`. If the preview has `opens`, it can also be one of its purchases.
     account: id::CustomerId,
 }
 
@@ -54,7 +53,7 @@ pub(crate) async fn claim_purchases(
         purchases,
         account: Id(account),
     } = request.value;
-    let proof = Proof::find(&api, source, &secret).await?;
+    let proof = Proof::find(&api, source, &secret).await?.opening(account);
     let mut wanted: BTreeSet<_> = purchases.into_iter().map(|Id(id)| id).collect();
     // A repeated call finds them there.
     wanted.retain(|id| api.cluster().ledger(|ledger| present_customer(ledger, *id)) != account);
@@ -87,13 +86,17 @@ pub(crate) async fn claim_purchases(
     Ok(StatusCode::NO_CONTENT)
 }
 
-async fn move_licenses(api: &Api, from: CustomerId, customer: CustomerId) -> Result<(), ApiError> {
+async fn move_licenses(api: &BillingApi, from: CustomerId, customer: CustomerId) -> Result<(), ApiError> {
     let movable = |ledger: &Ledger| {
         unopened::licenses(ledger, from)
             .map(|row| (row.id, row.version))
             .collect::<Vec<_>>()
     };
     for (license, if_version) in api.cluster().ledger(movable) {
+        let mark = api
+            .cluster()
+            .ledger(|ledger| unopened::note_claim(ledger, license, from));
+        api.worker().commit(mark).await?;
         let command = Command::MoveLicense {
             license,
             if_version,

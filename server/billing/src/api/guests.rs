@@ -9,7 +9,6 @@ use axum::response::{IntoResponse, Response};
 use licensing::id::{CustomerId, LicenseId, decode_base32, encode_base32};
 use licensing::ledger::Ledger;
 use licensing::time::Span;
-use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::auth::lookup_limit::Source;
@@ -23,22 +22,19 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::text::Handle;
 use usher_licenses::catalogue::activation::Activation;
-use usher_licenses::catalogue::archive::is_archived;
 use usher_node::documents::Transaction;
-use usher_notices::mail::can_send;
 use utoipa::ToSchema;
 
 use super::checkout::Checkout;
 use super::one_time;
-use super::order::{choice, chosen_price, quantity};
+use super::order::{choice, chosen_price, is_for_guests, quantity};
 use super::purchase_body::{NewPurchase, Purchase, PurchaseStatus};
 use super::state::BillingApi;
-use crate::offer::{Offer, OfferKind};
+use crate::offer::Offer;
 use crate::one_time::order::{Buys, was_placed};
 use crate::settings::Settings;
 use crate::stripe::client::{Form, StripeError};
 use crate::stripe::objects::{CLUSTER, CUSTOMER, CheckoutSession, GUEST};
-use crate::terms::is_sellable;
 use crate::{days, key};
 
 /// How long after a license's start its key is shown.
@@ -48,15 +44,6 @@ const KEY_SHOWN: Span = days(1);
 const COOKIE_LIFE: Span = days(2);
 
 const SECRET_BYTES: usize = 20;
-
-/// Without mail, a buyer could never open the portal.
-pub(super) fn is_for_guests(ledger: &Ledger, offer: &Offer) -> bool {
-    matches!(offer.kind, OfferKind::OneTime | OfferKind::Subscription)
-        && is_sellable(ledger, offer.plan)
-        && !is_archived(ledger, offer.plan)
-        && ledger.supports(Feature::Guests)
-        && can_send(ledger)
-}
 
 /// The browser of a buyer.
 pub(crate) struct Guest {
@@ -146,7 +133,7 @@ impl GuestLicense {
     }
 }
 
-/// Buy a plan without an account: send the buyer to `checkout_url`. The response sets the cookie that gets the key afterwards.
+/// Buy a plan without an account: send the buyer to the payment page. The response sets the cookie that gets the key afterwards.
 #[utoipa::path(
     post, path = "/shop/purchases", tag = "billing", request_body = NewGuestPurchase,
     responses((status = 200, description = "The purchase.", body = GuestPurchase)),

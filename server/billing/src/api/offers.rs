@@ -25,7 +25,7 @@ use usher_licenses::catalogue::trial_key;
 use usher_node::documents::{self, Transaction};
 use utoipa::{IntoParams, ToSchema};
 
-use super::guests::is_for_guests;
+use super::order::is_for_guests;
 use super::owner::can_upgrade;
 use super::prices::{fetch_price, map_price, require_sellable};
 use super::settings::within;

@@ -4,11 +4,25 @@ use std::ops::RangeInclusive;
 
 use licensing::id::PlanId;
 use licensing::ledger::Ledger;
+use licensing::version::Feature;
 use usher_api::http::problem::ApiError;
+use usher_licenses::catalogue::archive::is_archived;
+use usher_notices::mail::can_send;
 
 use super::settings::within;
+use crate::offer::{Offer, OfferKind};
 use crate::price::Price;
 use crate::stripe::client::Form;
+use crate::terms::is_sellable;
+
+/// Without mail, a buyer could never open the portal.
+pub(super) fn is_for_guests(ledger: &Ledger, offer: &Offer) -> bool {
+    matches!(offer.kind, OfferKind::OneTime | OfferKind::Subscription)
+        && is_sellable(ledger, offer.plan)
+        && !is_archived(ledger, offer.plan)
+        && ledger.supports(Feature::Guests)
+        && can_send(ledger)
+}
 
 /// The price that a request names, or the only one.
 pub(super) fn chosen_price<'a>(offered: &'a [Price], named: Option<&str>) -> Result<&'a Price, ApiError> {

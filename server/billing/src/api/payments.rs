@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::counting::LicenseKind;
-use usher_api::http::document::{Filtered, matching};
+use usher_api::http::document::{Filtered, matching, newest_first};
 use usher_api::http::extract::Query;
 use usher_api::http::id::{CustomerId, Id, LicenseId, PlanId};
 use usher_api::http::page::{Limit, Page, read_cursor};
@@ -114,6 +114,7 @@ pub enum PaymentField {
     Customer,
     /// Whether it is other than paid, licensed and undisputed.
     IsUnsettled,
+    PaidAt,
 }
 
 impl Filtered for Payment {
@@ -129,19 +130,24 @@ impl Filtered for Payment {
         Some(match field {
             PaymentField::Customer => SortKey::customer(self.order.customer),
             PaymentField::IsUnsettled => SortKey::number(u8::from(is_unsettled)),
+            PaymentField::PaidAt => SortKey::number(self.paid_at.ms()),
         })
     }
 }
 
-/// The line for the cluster's status while a payment has no license, is late, or is disputed.
+/// The line for the cluster's status while a payment has no license, is late, or is disputed, or while one of the
+/// latest adds nothing to its license.
 pub async fn payment_warning(api: &Api) -> Option<String> {
     let live = api.cluster().ledger(Settings::of).live;
     let unsettled = matching::<Payment>(api, &[(PaymentField::IsUnsettled, Some(SortKey::number(1_u8)))], None).await;
+    let latest =
+        newest_first::<Payment, _>(api, Limit::default(), None, PaymentField::PaidAt, &[], |row| row.value).await;
     let mut alerts = unsettled
+        .chain(latest.into_iter().flat_map(|page| page.items))
         .filter(|payment| payment.live == live)
         .filter_map(|payment| Some((api.cluster().ledger(|ledger| payment.alert(ledger))?, payment.id)));
     let (alert, id) = alerts.next()?;
-    let all = if alerts.next().is_some() {
+    let all = if alerts.any(|(_, other)| other != id) {
         "`usher billing payments` shows more such payments."
     } else {
         ""

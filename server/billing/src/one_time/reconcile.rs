@@ -10,7 +10,7 @@ use licensing::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::{self, Mail, Notice};
-use usher_people::sign_up::unopened::present_customer;
+use usher_people::sign_up::unopened::{guard_new_license, present_customer};
 
 use super::order::Buys;
 use super::owned::{self, Origin};
@@ -63,6 +63,7 @@ impl Run {
                 }
                 if let Some(change) = next_change(ledger, lookup, &mut sale, terms) {
                     transaction.license(change);
+                    guard_new_license(ledger, &mut transaction, terms.customer);
                 }
             }
             has_changed |= old.as_ref() != Some(&sale);

@@ -292,7 +292,9 @@ impl Customer {
         let names = [&self.name, &self.email].into_iter().flatten();
         let mut names = names.map(|name| shortened(name).trim().to_owned());
         let mut name = names.find(|name| !name.is_empty()).unwrap_or_else(|| self.id.clone());
-        name.truncate(name.floor_char_boundary(NAME_BYTES_MAX));
+        while name.len() > NAME_BYTES_MAX {
+            name.pop();
+        }
         name.trim_end().to_owned()
     }
 }

@@ -72,7 +72,9 @@ impl Holding {
                 sum.limit = sum.limit.saturating_add(if usable { seats.limit } else { 0 });
                 sum.in_use = sum.in_use.saturating_add(seats.in_use);
                 if usable {
-                    Count::all(ledger, license).iter().for_each(|count| totals.add(count));
+                    for count in &Count::all(ledger, license) {
+                        totals.add(count);
+                    }
                 }
             }
         }

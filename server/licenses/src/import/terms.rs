@@ -177,7 +177,7 @@ impl<'a> Reader<'a> {
             }
             Some(Status::Cancelled) if end.is_some() => row.note("Cancelled licenses can be used until their end"),
             Some(Status::Pending) => {
-                row.note("Pending keys are read as valid. If they are not paid, give the value the meaning skip")
+                row.note("Pending keys are read as valid. If they are not paid, give the value the meaning skip");
             }
             Some(Status::Inactive) => row.note("Inactive licenses are read as valid, but not yet in use"),
             _ => {}
@@ -222,7 +222,7 @@ impl Terms {
                 self.seats = Edit::Set(quantity.saturating_mul(plan.seats).min(UNLIMITED));
             }
             Some(_) if plan.seats != 1 => {
-                row.note("A quantity is read as the number of seats, not as packs of the plan's seats")
+                row.note("A quantity is read as the number of seats, not as packs of the plan's seats");
             }
             _ => {}
         }

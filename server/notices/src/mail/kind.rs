@@ -200,8 +200,7 @@ impl Kind {
             Self::Ended => Definition {
                 name: "ended",
                 subject: "Your license for {product} has ended",
-                body: "Your license for {product} has ended.\n\nIn the customer portal, you can buy it again or pay an \
-                       open invoice.",
+                body: "Your license for {product} has ended.\n\nThe customer portal shows how to continue.",
                 action: "Open the portal",
             },
             Self::LicenseFull => Definition {

@@ -235,10 +235,11 @@ impl Message {
         }
     }
 
-    /// Whether the mail with this id was sent or can still be sent.
+    /// Whether the mail with this id was sent or can still be sent. One that only refers to an earlier key does not count.
     pub fn is_mailed(ledger: &Ledger, id: DocumentId) -> bool {
-        documents::get::<Self>(ledger, id)
-            .is_some_and(|mail| !matches!(mail.value.state, MailState::Failed | MailState::NotSent))
+        documents::get::<Self>(ledger, id).is_some_and(|mail| {
+            !mail.value.same_key && !matches!(mail.value.state, MailState::Failed | MailState::NotSent)
+        })
     }
 
     /// Whether a person can send it again.

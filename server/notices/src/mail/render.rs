@@ -225,11 +225,12 @@ fn values(ledger: &Ledger, message: &Message) -> Vec<(&'static str, String)> {
         let includes = Count::included(ledger, license) + &updates.unwrap_or_default();
         let has_ended = matches!(license.status, LicenseStatus::Revoked { .. })
             || license.expires_at.is_some_and(|end| end <= ledger.at());
+        let which = format!("Its key ends with {}.", license.key_hint);
         let outcome = match message.customer {
             // The payer does not see a license that has moved.
             Some(payer) if payer != license.customer => "The license belongs to another customer now.".to_owned(),
-            _ if has_ended => "Your license has ended.".to_owned(),
-            _ => format!("Your license now has the plan {}, with {includes}.", plan.name),
+            _ if has_ended => format!("Your license has ended. {which}"),
+            _ => format!("Your license now has the plan {}, with {includes}. {which}", plan.name),
         };
         values.extend([
             ("outcome", outcome),

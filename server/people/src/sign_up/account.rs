@@ -14,7 +14,8 @@ use usher_node::keyed_hash::LookupKey;
 
 use super::confirmed::Confirmed;
 use super::link::{Link, is_unfinished};
-use super::registered::{Registered, free_address, is_replaceable};
+use super::registered::{Registered, is_replaceable};
+use super::unopened::next_to_free_address;
 
 /// What the buyer has entered.
 pub(crate) struct Account {
@@ -70,7 +71,7 @@ impl Account {
                 email: Some(email),
                 reference: None,
             }),
-            Some(other) if other.id != link.person => free_address(ledger, lookup, other),
+            Some(other) if other.id != link.person => next_to_free_address(ledger, lookup, other),
             None => Command::CreatePerson(CreatePerson {
                 id: link.person,
                 email,

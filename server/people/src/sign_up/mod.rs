@@ -8,7 +8,7 @@
 
 pub(crate) mod account;
 pub mod api;
-pub(crate) mod confirmed;
+pub mod confirmed;
 pub(crate) mod link;
 pub(crate) mod opening;
 pub mod personal;

@@ -12,9 +12,8 @@ use usher_node::keyed_hash::LookupKey;
 
 use super::confirmed::{Confirmed, confirmed_email};
 use super::link::LIFE;
-use super::registered::free_address;
 use super::sign_in_link::SignInLink;
-use super::unopened::{close_behind, is_unopened};
+use super::unopened::{is_unopened, next_to_free_address};
 
 /// A hash that no password has. It sets a person who signs in by link apart from one whose access was reset.
 pub(crate) const UNCHOSEN_PASSWORD: &str =
@@ -41,10 +40,7 @@ pub(super) fn next(
         Some(other) if other.role.customer().is_none() || confirmed_email(ledger, other.id).is_some() => {
             return Err(Rejection::InvitationInvalid);
         }
-        Some(other) => match close_behind(ledger, other) {
-            done if done.is_empty() => free_address(ledger, lookup, other),
-            due => due.command(),
-        },
+        Some(other) => next_to_free_address(ledger, lookup, other),
         None if !Confirmed::is(ledger, link.person, &email) => Confirmed::record(ledger, link.person, email).command(),
         None => Command::CreatePerson(CreatePerson {
             id: link.person,

@@ -61,6 +61,8 @@ impl SignInLink {
 
     /// The link and its mail. The transaction is empty if the address gets none. `customers` are its unopened ones.
     pub(crate) fn send(ledger: &Ledger, request: &Request<'_>, mut customers: Vec<CustomerId>) -> Transaction {
+        // A purchase is offered when its payment has arrived.
+        customers.retain(|id| !is_guest(ledger, *id) || ledger.license_ids_of(*id).next().is_some());
         // Anybody can pay with any address, so the vendor's own records come first.
         customers.sort_by_cached_key(|id| (is_guest(ledger, *id), ledger.customer(*id).map(|row| row.created_at)));
         customers.truncate(CUSTOMERS_MAX);
@@ -119,6 +121,16 @@ impl Proof {
     pub async fn find(api: &Api, source: Source, secret: &InvitationText) -> Result<Self, ApiError> {
         let found = source.find_standing(api, |ledger| Self::of(ledger, api.lookup(), &secret.0));
         Ok(found.await?.ok_or(Rejection::InvitationInvalid)?)
+    }
+
+    /// Lets a link that opens a customer open one of its purchases instead.
+    #[must_use]
+    pub fn opening(mut self, chosen: CustomerId) -> Self {
+        let is_choice = matches!(self.access, Access::Opens(_));
+        if let Some(purchase) = self.purchases.iter_mut().find(|id| is_choice && **id == chosen) {
+            std::mem::swap(purchase, &mut self.account);
+        }
+        self
     }
 
     /// `None` if the link has expired, or its person has changed.

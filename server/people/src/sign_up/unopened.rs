@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use licensing::catalogue::{License, LicenseStatus};
+use licensing::command::Command;
 use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId};
+use licensing::id::{CustomerId, DocumentId, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
 use licensing::people::Person;
@@ -13,8 +14,9 @@ use raft::Cluster;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_node::documents::{self, CommitError, Document, ONLY, Transaction};
+use usher_node::keyed_hash::LookupKey;
 
-use super::registered::{is_guest, is_registered};
+use super::registered::{free_address, is_guest, is_registered};
 
 /// More merges than this in a row take several interrupted sign-ins.
 const MERGES_MAX: usize = 8;
@@ -32,6 +34,16 @@ impl Document for Opened {
 
 const fn id(customer: CustomerId) -> DocumentId {
     DocumentId::from_bytes(*customer.as_bytes())
+}
+
+/// The mark of a license that a link has added to an account. The document has the license's id.
+#[derive(Serialize, Deserialize)]
+struct Claimed {
+    from: CustomerId,
+}
+
+impl Document for Claimed {
+    const COLLECTION: Collection = Collection::named("claimed_licenses");
 }
 
 /// The vendor's choice.
@@ -53,12 +65,16 @@ impl LinkSettings {
     }
 }
 
-/// Whether a link can open a customer. One with its own identity provider is never opened without it.
-pub(crate) fn is_unopened(ledger: &Ledger, customer: CustomerId) -> bool {
+fn never_had_people(ledger: &Ledger, customer: CustomerId) -> bool {
     ledger.supports(Feature::Guests)
         && ledger.people_of(customer).next().is_none()
-        && ledger.providers_of(customer).next().is_none()
         && !documents::exists::<Opened>(ledger, id(customer))
+}
+
+/// Whether a link can open a customer. One with its own identity provider is never opened without it.
+pub(crate) fn is_unopened(ledger: &Ledger, customer: CustomerId) -> bool {
+    never_had_people(ledger, customer)
+        && ledger.providers_of(customer).next().is_none()
         && (is_guest(ledger, customer) || (!is_registered(ledger, customer) && LinkSettings::of(ledger).all_customers))
 }
 
@@ -70,7 +86,7 @@ pub fn licenses(ledger: &Ledger, customer: CustomerId) -> impl Iterator<Item = &
 }
 
 /// The transaction that keeps a person's customer closed to links after they have left it; empty if that is so.
-pub(super) fn close_behind(ledger: &Ledger, person: &Person) -> Transaction {
+fn close_behind(ledger: &Ledger, person: &Person) -> Transaction {
     let mut transaction = Transaction::default();
     let is_due =
         |team: &CustomerId| ledger.supports(Feature::Guests) && !documents::exists::<Opened>(ledger, id(*team));
@@ -78,6 +94,14 @@ pub(super) fn close_behind(ledger: &Ledger, person: &Person) -> Transaction {
         transaction.put(id(team), None, &Opened { into: None });
     }
     transaction
+}
+
+/// The next of the commands that take an unconfirmed address from a member.
+pub(super) fn next_to_free_address(ledger: &Ledger, lookup: &LookupKey, member: &Person) -> Command {
+    match close_behind(ledger, member) {
+        done if done.is_empty() => free_address(ledger, lookup, member),
+        due => due.command(),
+    }
 }
 
 /// Call this before a person is removed or moved.
@@ -92,10 +116,34 @@ pub async fn note_leaving(api: &Api, person: &Person) -> Result<(), CommitError>
     }
 }
 
+/// The transaction that must precede the move of a license into an account; empty if that has happened.
+pub fn note_claim(ledger: &Ledger, license: LicenseId, from: CustomerId) -> Transaction {
+    let (mut transaction, id) = (Transaction::default(), DocumentId::from_bytes(*license.as_bytes()));
+    if !documents::exists::<Claimed>(ledger, id) {
+        transaction.put(id, None, &Claimed { from });
+    }
+    transaction
+}
+
+/// The customer that has bought a license, if a link has added it to its present one. That may be a stranger, who knows the key.
+pub fn claimed_from(ledger: &Ledger, license: &License) -> Option<CustomerId> {
+    let from = documents::get::<Claimed>(ledger, DocumentId::from_bytes(*license.id.as_bytes()))?
+        .value
+        .from;
+    (from != license.customer && present_customer(ledger, from) == license.customer).then_some(from)
+}
+
 /// Records that an unopened customer's licenses and payments belong to another.
 pub fn merge(transaction: &mut Transaction, from: CustomerId, into: CustomerId) {
     transaction.put(id(from), None, &Opened { into: Some(into) });
     transaction.audit("claim_purchase", Some(&from.to_string()));
+}
+
+/// Makes a transaction that creates a license fail if its customer is merged first, so that no license stays behind.
+pub fn guard_new_license(ledger: &Ledger, transaction: &mut Transaction, customer: CustomerId) {
+    if transaction.new_license().is_some() && never_had_people(ledger, customer) {
+        transaction.expect_absent::<Opened>(id(customer));
+    }
 }
 
 fn merges(ledger: &Ledger, customer: CustomerId) -> impl Iterator<Item = CustomerId> {

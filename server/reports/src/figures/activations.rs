@@ -83,7 +83,13 @@ pub(super) async fn get_activations_by_day(
         let in_use = ledger
             .activation_terms_of(license)
             .map_or(0, |_| ledger.seats_in_use(license));
-        (ledger.at(), ledger.kept_from().sessions, ledger.audit_size(), in_use)
+        let erased = usher_node::personal::erased_at(ledger, license).unwrap_or_default();
+        (
+            ledger.at(),
+            ledger.kept_from().sessions.max(erased),
+            ledger.audit_size(),
+            in_use,
+        )
     });
     let to = query.to.map_or(now, |Timestamp(to)| to.min(now));
     let from = query

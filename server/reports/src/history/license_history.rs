@@ -21,6 +21,7 @@ use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_node::limits::turns::Turn;
+use usher_node::personal::erased_at;
 
 use super::cache::{Key, RECORDS_MAX};
 use super::period_records::{Bounds, PeriodRecords, too_many};
@@ -180,7 +181,11 @@ async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At
         to,
     };
     let (period, has_rest) = whole(file, kept).await?;
-    let complete = has_rest && kept.from == wanted;
+    let erased_at = api
+        .cluster()
+        .ledger(|ledger| erased_at(ledger, license))
+        .filter(|at| *at >= period.from);
+    let complete = has_rest && kept.from == wanted && erased_at.is_none();
     let bounds = Bounds::within_bytes(api.metrics().memory().spare_for_read());
     let PeriodRecords {
         mut events,
@@ -201,6 +206,7 @@ async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At
         opening,
         events,
         complete,
+        erased_at,
         kept_from: Some(kept_from).filter(|from| *from > At::default()),
         valid: validity.periods(period.from).filter(|_| complete),
     })

@@ -179,6 +179,7 @@ mod tests {
             events,
             complete: true,
             kept_from: None,
+            erased_at: None,
             valid: None,
         }
     }

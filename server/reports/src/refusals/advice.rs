@@ -74,9 +74,12 @@ pub(super) fn for_user(cause: Cause<'_>, now: Option<Now>) -> Vec<String> {
         Cause::Copies if now.is_some() => steps(&["Close another copy of the application on this device."]),
         Cause::Copies => steps(&["Close another copy of the application."]),
         Cause::NotAssigned => {
-            let room = now.map(|now| match now.has_room {
-                true => "An unassigned seat is available.",
-                false => "All seats are assigned: one must be unassigned first, or more seats bought.",
+            let room = now.map(|now| {
+                if now.has_room {
+                    "An unassigned seat is available."
+                } else {
+                    "All seats are assigned: one must be unassigned first, or more seats bought."
+                }
             });
             let all = ["Ask your license administrator to assign a seat to your e-mail address."]
                 .into_iter()

@@ -177,20 +177,21 @@ function Existing({ chosen }: { chosen: Chosen }) {
         const keepable = all
           .filter(({ license, sold }) => chosen.price && sold.can_buy && license.seat === chosen.offer.seat)
           .map(({ license }) => license);
+        const old = keepable.find(({ id }) => !named || id === named);
+        const separate = old ? 'This order does not change that license.' : 'This order is for a separate license.';
         return (
           <>
             {all.some(({ sold }) => sold.subscription && !sold.can_buy) && (
               <Callout tone="warn" title={`You already subscribe to ${chosen.offer.product_name}`}>
                 <div>
-                  This order is for a separate license. To change seats or plan instead, go to{' '}
-                  <Link to="/portal/billing">Billing</Link>.
+                  {separate} To change seats or plan instead, go to <Link to="/portal/billing">Billing</Link>.
                 </div>
               </Callout>
             )}
             {all.some(({ sold }) => (sold.source === 'one_time' || sold.source === 'manual') && !sold.can_buy) && (
               <Callout tone="warn" title={`You already own ${chosen.offer.product_name}`}>
                 <div>
-                  This order is for a separate license. To add to yours, upgrade it or renew its updates, go to{' '}
+                  {separate} To add to it, upgrade it or renew its updates, go to{' '}
                   <Link to="/portal/billing">Billing</Link>.
                 </div>
               </Callout>
@@ -200,7 +201,7 @@ function Existing({ chosen }: { chosen: Chosen }) {
                 You get that license when the payment arrives. This order would be charged in addition.
               </Callout>
             )}
-            <Confirm {...chosen} old={keepable.find(({ id }) => !named || id === named)} />
+            <Confirm {...chosen} old={old} />
           </>
         );
       }}

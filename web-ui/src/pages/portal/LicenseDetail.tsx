@@ -10,6 +10,7 @@ import { TeamAdmins } from '../../activation/TeamAdmins';
 import { activationOf } from '../../api/activation';
 import { startOfPeriod } from '../../api/analytics';
 import { billing } from '../../api/billing';
+import { Problem } from '../../api/client';
 import { type License, queries } from '../../api/queries';
 import { refusals } from '../../api/refusals';
 import { usePermissions } from '../../auth/login';
@@ -46,6 +47,7 @@ import { countFact } from '../../ui/SeatUsage';
 import { PagedTable } from '../../ui/Table';
 import { useDialog } from '../../ui/useDialog';
 import { SharedFigures } from '../../usage/SharedFigures';
+import { OtherPurchases } from './OtherPurchases';
 
 const BACK = { to: '/portal', name: 'My licenses' } as const;
 
@@ -56,6 +58,15 @@ export function Page() {
 export function OneLicense({ id }: { id: string }) {
   const { isKnown } = useHoldings();
   const license = useQuery({ ...queries.license(id), refetchInterval: 4000 });
+  if (!license.data && license.error instanceof Problem && license.error.code === 'LICENSE_NOT_FOUND') {
+    return (
+      <PageLayout title="License" back={BACK}>
+        <Panel>
+          <OtherPurchases title="This license is not in your account" />
+        </Panel>
+      </PageLayout>
+    );
+  }
   return (
     <ResourcePage kind="License" back={BACK} query={license}>
       {(license) => (isKnown ? <Shown license={license} /> : <Loading />)}

@@ -55,7 +55,7 @@ export function Page() {
 function NoLicenses() {
   const isSelling = Boolean(useQuery(billing.offers).data?.items.length);
   return (
-    <EmptyState title="No licenses yet">
+    <EmptyState title="No licenses">
       {isSelling ? <Link to="/buy">Choose a plan</Link> : 'Your licenses appear here when your vendor creates them.'}
     </EmptyState>
   );

@@ -39,7 +39,7 @@ const columns: Column<Subscription>[] = [
       ),
   },
   { label: 'State', cell: ({ state }) => <SubscriptionStatus state={state} /> },
-  { label: 'Seats', align: 'right', cell: ({ seats }) => seats },
+  { label: 'Seats', align: 'right', cell: ({ seats, price }) => (price?.whole_plan ? 'Whole plan' : seats) },
   { label: 'List price', cell: ({ price, seats }) => (price ? priceText(price, seats) : null) },
   {
     label: 'License ends',

@@ -1,7 +1,8 @@
 // Whether a mailed link opens the portal for the customers that staff have made or imported.
 import { Stack, Switch } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { api, body } from '../../api/client';
+import { api } from '../../api/client';
+import { queries } from '../../api/queries';
 import { useSave } from '../../api/useSave';
 import { usePermissions } from '../../auth/login';
 import { ErrorMessage } from '../../ui/ErrorMessage';
@@ -9,7 +10,7 @@ import { Panel } from '../../ui/PageLayout';
 
 export function SignInLinks() {
   const { administer } = usePermissions();
-  const links = useQuery({ queryKey: ['sign-in-link'], queryFn: () => body(api.GET('/api/v1/sign-in/link')) }).data;
+  const links = useQuery(queries.signInLinks).data;
   const save = useSave({
     send: (all_customers: boolean, header) =>
       api.PUT('/api/v1/sign-in/link', { params: { header }, body: { all_customers } }),

@@ -63,6 +63,8 @@ pub(super) struct SignInLinkPreview {
     signs_in: bool,
     /// The name of a team that has added the address without a confirmation. Signing in leaves it, and needs `leave_team`.
     leaves_team: Option<String>,
+    /// Whether there is no account yet. `account` is then like one of `purchases`, and the buyer chooses which to open.
+    opens: bool,
     account: LinkCustomer,
     /// The addresses of up to ten admins of the account, apart from this one. They would manage added purchases.
     other_admins: Vec<String>,
@@ -111,6 +113,7 @@ impl SignInLinkPreview {
             email: link.email.to_string(),
             return_to: link.return_to,
             signs_in: !matches!(proof.access, Access::ClaimsOnly),
+            opens: matches!(proof.access, Access::Opens(_)),
             leaves_team: left.map(|team| team.name.to_string()),
             account: LinkCustomer::of(ledger, proof.account)?,
             purchases: proof
@@ -142,6 +145,8 @@ pub(super) struct LinkLogin {
     /// Must be `true` if the preview has `leaves_team`.
     #[serde(default)]
     leave_team: bool,
+    /// The id of the preview's `account`, or of one of its `purchases`. Required if it has `opens` and purchases.
+    account: Option<id::CustomerId>,
 }
 
 /// Get whether people can sign in with a mailed link.
@@ -227,6 +232,21 @@ pub(super) async fn preview_sign_in_link(
     Ok(Answer(preview.ok_or(Rejection::InvitationInvalid)?))
 }
 
+/// Of several purchases, the buyer must name one, because a stranger may have made the first.
+fn chosen(proof: Proof, account: Option<CustomerId>) -> Result<Proof, ApiError> {
+    let has_choice = matches!(proof.access, Access::Opens(_)) && !proof.purchases.is_empty();
+    let proof = match account {
+        Some(account) => Some(proof.opening(account)).filter(|proof| proof.account == account),
+        None => Some(proof).filter(|_| !has_choice),
+    };
+    proof.ok_or_else(|| {
+        ApiError::field(
+            "account",
+            "expected the id of the account or purchase to open, from the link's preview",
+        )
+    })
+}
+
 /// Sign in with a link. It works once; a missing or wrong second factor does not use it up.
 #[utoipa::path(
     post, path = "/sign-in/link/finish", tag = "people", request_body = LinkLogin,
@@ -244,10 +264,12 @@ pub(super) async fn finish_sign_in_link(
         secret,
         totp,
         leave_team,
+        account,
     } = request.value;
+    let proof = Proof::find(&api, visitor.source(), &secret).await?;
     let Proof {
         link, access, account, ..
-    } = Proof::find(&api, visitor.source(), &secret).await?;
+    } = chosen(proof, account.map(|Id(id)| id))?;
     let person = match access {
         Access::SignsIn(person) if person.password.is_some() => person,
         Access::ClaimsOnly => {

@@ -43,6 +43,9 @@ pub(crate) struct AboutFigure {
     complete: bool,
     /// The start of the retained history; earlier history was deleted. `null` if nothing was deleted.
     kept_from: Option<Timestamp>,
+    /// When personal data was erased, if the figures lack its sessions. Otherwise it is missing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    erased_at: Option<Timestamp>,
     /// Refused acquires in the hours of the period that were only counted, because the license had used its budget of
     /// recorded refusals. The other members do not include them.
     refusals_counted: u64,
@@ -65,6 +68,7 @@ impl AboutFigure {
             to: Timestamp(history.period.to),
             complete: history.complete,
             kept_from: history.kept_from.map(Timestamp),
+            erased_at: history.erased_at.map(Timestamp),
         }
     }
 }
