@@ -37,6 +37,12 @@ REWORDED = {
     "Seats: {seats}\n\nAnyone who has the key can use your seats, so share it only with your team.": (
         "Includes: {includes}\n\n{advice}"
     ),
+    "Plan: Home\nSeats: 1\n\nAnyone who has the key can use your seats, so share it only with your team.": (
+        "Plan: Home\nIncludes: 1 computer, updates until 2036-12-26\n\n"
+        "Use the key only on your own computers. You can move it to another one later."
+    ),
+    "more seats": "more {counted}",
+    "In the customer portal, you can buy it again or pay an open invoice.": "The customer portal shows how to continue.",
     "Seats: {seats}": "Includes: {includes}",
     "Seats: 3\n": "Includes: 3 seats\n",
     "use your seats": "use your license",

@@ -18,7 +18,7 @@ def test_new_features_wait_for_the_upgrade(binary: Path, tmp_path: Path, expecte
         server = {"host": "127.0.0.1", "port": 1, "from": "licenses@vendor.example"}
         oauth = {"tenant": "t", "client_id": "c", "client_secret": "s", "authority": "http://127.0.0.1:1"}
         assert api.must("PUT", "/mail/settings", server)["health"] is None
-        assert api.must("GET", "/sign-in/link") == {"by_mail": False}
+        assert api.must("GET", "/sign-in/link") == {"by_mail": False, "all_customers": False}
         sold = api.must("GET", "/billing/subscriptions")["items"][0]["license_id"]
         once = {"interval": "once", "unit_amount": 4900}
         for method, path, body in [

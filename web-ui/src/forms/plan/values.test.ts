@@ -13,6 +13,7 @@ test('a request has only the settings of the chosen kind', () => {
     offline_for_seconds: null,
     allow_chosen_fingerprints: false,
     moves: null,
+    updates_days: null,
     entitlements: {},
   });
   expect(sent({ kind: 'trial' }).trial_seconds).toBe(14 * 86_400);
