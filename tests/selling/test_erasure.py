@@ -5,6 +5,7 @@ import subprocess
 import sys
 import uuid
 from base64 import urlsafe_b64encode
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from pathlib import Path
@@ -104,7 +105,7 @@ def live_a_life(usher: Usher, vendor: Vendor, relay: Relay) -> tuple[str, list[s
 
 
 @pytest.fixture
-def nodes(binary: Path, tmp_path: Path, stripe: Stripe):
+def nodes(binary: Path, tmp_path: Path, stripe: Stripe) -> Iterator[ThreeNodes]:
     public = command(binary, "backup", "key", "--out", tmp_path / "recovery.key")["recovery_key"]
     backups = [f"backup.recovery_key={public}", f"backup.destination={tmp_path}/backups"]
     with three_nodes(binary, tmp_path, f"stripe.api_url={stripe.url}", ALLOW_LOOPBACK, *backups) as started:

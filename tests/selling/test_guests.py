@@ -11,7 +11,7 @@ from usher_kit import Client, command, until
 from .guests import Guest, buy, licenses, link, sign_in
 from .relay import Relay
 from .servers import PASSWORD, OneNode
-from .stand_in import Stripe
+from .stand_in import Json, Stripe
 from .test_billing_one_time import add_plan
 from .vendor import Vendor, acquire, sign_up
 
@@ -28,7 +28,7 @@ def offer_home(vendor: Vendor, **terms: object) -> str:
     return vendor.offer("home", kind="one_time", prices=[vendor.stripe.add_price("Home", 4900, "once")])
 
 
-def preview(usher: Client, secret: str) -> dict:
+def preview(usher: Client, secret: str) -> Json:
     return dict(usher.anonymous().must("POST", "/sign-in/link/preview", {"secret": secret}))
 
 
@@ -223,7 +223,8 @@ class Attack:
         self.vendor, self.usher, self.relay, self.home = vendor, vendor.usher, relay, home
         self.chance, self.address, self.name = random.Random(seed), f"victim{seed}@home.example", f"Secret Name {seed}"
         self.stranger = sign_up(self.usher, relay, f"stranger{seed}@evil.example")
-        self.browsers, self.seen = [self.stranger], []
+        self.browsers = [self.stranger]
+        self.seen: list[object] = []
         self.planted: list[Guest] = []
         if seed % 3 == 2:
             self.types_the_address()

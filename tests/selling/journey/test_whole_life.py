@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from typing import Any
 from unittest.mock import patch
 
 import pytest
@@ -13,7 +14,7 @@ from usher_kit import until
 
 from ..relay import Relay
 from ..servers import ThreeNodes
-from ..stand_in import Stripe
+from ..stand_in import Json, Stripe
 from ..stand_in.pages import GOOD_CARD
 from .balancer import balancer
 from .shop import BUYER, Shop, pay
@@ -31,7 +32,7 @@ def shop(nodes: ThreeNodes, stripe: Stripe, relay: Relay, tab: Tab) -> Iterator[
         shop = Shop(nodes, stripe, relay, url)
         nodes.connect(stripe, return_url=url)
         nodes.must("PUT", "/mail/settings", relay.settings() | {"public_url": url})
-        upgrades = []
+        upgrades: list[Json] = []
         for code, amount in (("home", 4900), ("max", 9900)):
             plan = {"product": "studio", "seat": "activation", "seats": 3, "updates_days": 365}
             nodes.must("POST", "/plans", plan | {"code": code, "name": code.title(), "entitlements": {code: True}})
@@ -50,16 +51,16 @@ def shop(nodes: ThreeNodes, stripe: Stripe, relay: Relay, tab: Tab) -> Iterator[
 
 
 @pytest.fixture
-def options(nodes: ThreeNodes, tmp_path: Path) -> Iterator[dict]:
+def options(nodes: ThreeNodes, tmp_path: Path) -> Iterator[Json]:
     """Those of the application on the buyer's laptop."""
     with hardware("system", "board", "adapter"), patch("socket.gethostname", return_value="Adas-MacBook"):
         yield {"url": nodes.urls, "root": nodes.cluster.root_file, "product": "studio", "state_dir": tmp_path / "app"}
 
 
-def live_on(shop: Shop, tab: Tab, key: str, options: dict) -> None:
+def live_on(shop: Shop, tab: Tab, key: str, options: Json) -> None:
     with pytest.raises(usher_client.UsherError) as refused, usher_client.seat(key, released=NEXT_VERSION, **options):
         pass
-    tab.page.goto(refused.value.renewal_url)
+    tab.page.goto(str(refused.value.renewal_url))
     tab.fill("E-mail", BUYER)
     tab.press("Mail me a sign-in link")
     tab.page.goto(shop.mailed(LINK)[0])
@@ -110,7 +111,7 @@ def live_on(shop: Shop, tab: Tab, key: str, options: dict) -> None:
         assert shop.usher.must("GET", "/activations")["items"][0].get("hostname") is None
 
 
-def test_a_visitor_has_a_key_on_the_third_screen(shop: Shop, nodes: ThreeNodes, tab: Tab, options: dict) -> None:
+def test_a_visitor_has_a_key_on_the_third_screen(shop: Shop, nodes: ThreeNodes, tab: Tab, options: Json) -> None:
     tab.page.goto(f"{shop.url}/buy?product=studio")
     tab.inspect("phone-shop")
     tab.press("Buy Home")
@@ -128,7 +129,7 @@ def test_a_visitor_has_a_key_on_the_third_screen(shop: Shop, nodes: ThreeNodes, 
 
 def test_a_second_purchase_joins_the_account_from_its_own_link(shop: Shop, tab: Tab) -> None:
     for plan in ("Home", "Max"):
-        login = tab.page.context.cookies()
+        login: list[Any] = tab.page.context.cookies()
         tab.page.context.clear_cookies()
         tab.page.goto(f"{shop.url}/buy?product=studio")
         tab.press(f"Buy {plan}")
@@ -154,7 +155,7 @@ def test_a_second_purchase_joins_the_account_from_its_own_link(shop: Shop, tab: 
 
 
 def test_an_imported_customer_does_the_same(
-    shop: Shop, nodes: ThreeNodes, tab: Tab, options: dict, tmp_path: Path
+    shop: Shop, nodes: ThreeNodes, tab: Tab, options: Json, tmp_path: Path
 ) -> None:
     table = tmp_path / "earlier.csv"
     ends = datetime.now(UTC).date() + timedelta(days=60)
