@@ -238,7 +238,8 @@ fn complete_operation(path: &str, method: &'static str, operation: &mut Operatio
     if is_change {
         parameters.push(idempotency_key().into());
     }
-    if matches!(method, "put" | "patch") && !is_heartbeat {
+    let has_version = !is_heartbeat && !path.ends_with("/sign-in/link");
+    if matches!(method, "put" | "patch") && has_version {
         parameters.push(if_match().into());
     }
     if parameters.is_empty() {

@@ -17794,8 +17794,6 @@ export interface operations {
             header?: {
                 /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
                 "Idempotency-Key"?: string;
-                /** @description The expected `ETag`. If the current version differs, the change fails with a conflict. */
-                "If-Match"?: string;
             };
             path?: never;
             cookie?: never;

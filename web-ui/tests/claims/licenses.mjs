@@ -27,6 +27,7 @@ test('a_new_license_is_used_and_its_session_ended', async ({ page, server }) => 
     'Name',
     'Code',
     'Seats',
+    'Updates for',
     'One seat for',
     'Entitlements',
   ]);

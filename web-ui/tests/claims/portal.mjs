@@ -27,7 +27,7 @@ test('members_see_only_their_own_customer', async ({ page, server, another }) =>
     await page.getByRole('heading', { name: 'My licenses' }).waitFor();
   }
   await page.goto(`${server.url}/portal/licenses/${foreign.id}`);
-  await page.getByText('LICENSE_NOT_FOUND').waitFor();
+  await page.getByText('This license is not in your account').waitFor();
   await clean(page);
   assert.equal(await page.getByText(/foreign/i).count(), 0);
 
