@@ -16,8 +16,14 @@ pub(super) fn run(command: &Run) -> Answered {
         Err(usher_run::Failure::Here(what)) => Err(anyhow!(what).into()),
         Err(usher_run::Failure::NoSeat(error)) if command.is_temporary(&error) => {
             // The end of a wait is the client's own error, so it has no problem document.
+            let is_full = error.kind() == usher_run::ErrorKind::LimitReached;
+            let title = if is_full {
+                "The license is full"
+            } else {
+                "No server answers"
+            };
             let problem = error.problem().unwrap_or_else(|| {
-                json!({"code": error.code(), "title": "The license is full", "detail": error.advice(), "position": error.position()}).to_string()
+                json!({"code": error.code(), "title": title, "detail": error.advice(), "position": error.position()}).to_string()
             });
             Err(Failure::Full(CallError::Answered(Box::new(Problem::read(
                 "", 409, &problem,

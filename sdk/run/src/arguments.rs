@@ -16,7 +16,7 @@ const DEFAULT_URL: &str = "http://127.0.0.1:4600";
 /// --product-file, every answer must be signed by the vendor, and the offline grace, borrowed seats and the permits of activations work.
 ///
 /// The exit code is that of the command, or 75 if it was stopped because the seat was lost. With --use or --wait, it is
-/// also 75 if the license is full. SIGTERM and SIGHUP are forwarded. The command finds the signed token in
+/// also 75 if the license is full, and with --wait if no server answers. Signals are forwarded. The command finds the signed token in
 /// USHER_SESSION_TOKEN and the machine's fingerprint in USHER_FINGERPRINT, so that an application with an SDK shares
 /// the seat. On an activated machine, it finds the permit, and USHER_FINGERPRINT only with --hardware-id.
 #[derive(Debug, Args)]
@@ -83,7 +83,7 @@ pub struct Run {
     #[arg(long = "use", value_name = "NAME=COUNT", value_parser = not_empty)]
     units: Vec<String>,
 
-    /// How long to wait in the queue if the license is full [default: no waiting]
+    /// How long to wait if the license is full or no server answers [default: no waiting]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) wait: Option<Duration>,
 
@@ -122,11 +122,16 @@ pub(crate) enum OnLost {
 }
 
 impl Run {
-    /// Whether the command did not start only because the license is full now. Its exit code is then
+    /// Whether the command did not start only because the license is full now, or no server has answered during its wait.
+    /// Its exit code is then
     /// [`EXIT_TEMPORARY`](crate::EXIT_TEMPORARY). Scripts that use no units and no queue still get 1 for a full license.
     pub fn is_temporary(&self, error: &Error) -> bool {
         let is_of_pool = matches!(error.code(), "UNIT_LIMIT_REACHED" | "RULE_LIMIT_REACHED");
-        error.kind() == ErrorKind::LimitReached && (is_of_pool || self.wait.is_some() || !self.units.is_empty())
+        match error.kind() {
+            ErrorKind::LimitReached => is_of_pool || self.wait.is_some() || !self.units.is_empty(),
+            ErrorKind::Connection => self.wait.is_some() && error.is_retryable(),
+            _ => false,
+        }
     }
 
     pub(crate) const fn verifies(&self) -> bool {
@@ -161,7 +166,7 @@ impl Run {
             .all_accounts(self.all_accounts)
             .app("usher run", usher_client::VERSION);
         let mut options = options
-            .acquire_timeout(self.timeout)
+            .acquire_timeout(self.timeout.max(self.wait.unwrap_or_default()))
             .wait(self.wait.unwrap_or_default());
         for (name, value) in [
             (
@@ -172,14 +177,7 @@ impl Run {
                     self.license_key_file.as_ref(),
                 )?,
             ),
-            (
-                "jwt_token",
-                secret(
-                    "--jwt-token-file",
-                    self.jwt_token.as_ref(),
-                    self.jwt_token_file.as_ref(),
-                )?,
-            ),
+            ("jwt_token", self.jwt_token.clone()),
             (
                 "product_file",
                 secret("--product-file", None, self.product_file.as_ref())?,
@@ -194,6 +192,12 @@ impl Run {
             value
                 .map_or(Ok(()), |value| options.set(name, &value))
                 .map_err(|error| error.advice())?;
+        }
+        if let Some(file) = self.jwt_token_file.clone() {
+            // The token can expire while the command waits or runs, and another program may then replace it.
+            let first = secret("--jwt-token-file", None, Some(&file))?;
+            options =
+                options.jwt_token_with(move || secret("", None, Some(&file)).ok().flatten().or_else(|| first.clone()));
         }
         Ok(if self.verifies() { options } else { options.unverified() })
     }

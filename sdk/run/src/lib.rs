@@ -15,7 +15,8 @@ use std::time::{Duration, Instant};
 pub use arguments::Run;
 pub use failure::Failure;
 pub use notice::remark;
-use usher_client::{Error, ErrorKind, Seat};
+pub use usher_client::ErrorKind;
+use usher_client::{Error, Seat};
 
 use crate::arguments::OnLost;
 use crate::command::Supervisor;
@@ -44,7 +45,7 @@ impl Run {
             .map_err(|error| Failure::Here(error.to_string()))?;
         let seat = options.start().map_err(|error| Failure::Usage(error.advice()))?;
         if let Some(code) = wait_for_seat(&seat, &mut supervisor, self.wait.is_some()).map_err(Failure::NoSeat)? {
-            return Ok(code);
+            return Ok(supervisor.finish(code));
         }
         let (token, chain) = seat.token().unwrap_or_default();
         if !self.verifies() {
@@ -64,7 +65,7 @@ impl Run {
         if !seat.release_within(Duration::from_secs(5)) {
             remark("The seat could not be released; it expires automatically.");
         }
-        Ok(code)
+        Ok(supervisor.finish(code))
     }
 }
 

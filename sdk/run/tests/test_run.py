@@ -4,6 +4,8 @@ import base64
 import os
 import signal
 import subprocess
+import sys
+import time
 
 import pytest
 from usher_client.testing import FakeUsher, eventually
@@ -68,12 +70,12 @@ def start_waiting(server):
 
 @pytest.mark.parametrize("verified", [True, False])
 def test_the_request_names_the_units_and_the_project(cores, verified):
-    run(cores, "--use", "cores=2", "--use", "credits=1", "--project", "wing", verified=verified)
+    run(cores, "--use", "Cores=2", "--use", "credits=1", "--project", "wing", verified=verified)
     request = cores.requests[0]
     assert (request.body["use"], request.headers["usher-project"]) == ({"cores": 2, "credits": 1}, "wing")
 
 
-@pytest.mark.parametrize("use", ["cores", "cores=0", "cores=many", "Cores=1", "cores=1,cores=2"])
+@pytest.mark.parametrize("use", ["cores", "cores=0", "cores=many", "_cores=1", "cores=1,Cores=2"])
 def test_a_wrong_use_is_a_usage_error(cores, use):
     assert "use" in run(cores, "--use", use, code=64).stderr
     assert not cores.requests
@@ -96,6 +98,79 @@ def test_the_command_starts_when_its_units_are_free(cores, has_queue, notice):
         waiting = start_waiting(cores)
         assert notice in waiting.stderr.readline()
     assert (waiting.communicate(timeout=120)[1], waiting.returncode) == ("", 0)
+
+
+def test_a_wait_outlasts_an_outage_at_its_start(cores):
+    with cores.cut_off():
+        run(cores, "--wait", "1s", code=75)
+        waiting = start(cores, "--timeout", "1s", "--wait", "10m", "--", "true")
+        with pytest.raises(subprocess.TimeoutExpired):
+            waiting.wait(timeout=2)
+    waiting.communicate(timeout=120)
+    assert waiting.returncode == 0
+
+
+def start(server, *arguments):
+    # A shell starts background jobs with SIGINT and SIGQUIT ignored.
+    command = ["env", "--default-signal", os.environ["USHER_RUN"], "--root", server.environment["USHER_ROOT"]]
+    command += ["--use", "cores=1", *arguments]
+    env = {"PATH": os.environ["PATH"], **server.environment}
+    return subprocess.Popen(command, env=env, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)
+
+
+HANDLER = """import signal, sys
+signal.signal(int(sys.argv[1]), lambda *_: sys.exit(7))
+print("ready", flush=True)
+sys.stdin.read()"""
+
+
+@pytest.mark.parametrize("name", ["INT", "QUIT", "USR1", "USR2", "ALRM", "XCPU", "PWR", "RTMIN"])
+def test_a_signal_from_another_process_reaches_the_command(cores, name):
+    number = getattr(signal, f"SIG{name}")
+    with start(cores, "--", sys.executable, "-c", HANDLER, str(int(number))) as running:
+        assert running.stdout.readline() == b"ready\n"
+        running.send_signal(number)
+        assert running.wait(timeout=60) == 7
+    assert cores.requests[-1].path.endswith("/release")
+
+
+def test_ctrl_c_releases_the_seat_and_ends_the_wrapper_by_its_signal(cores):
+    terminal, other_end = os.openpty()
+    command = [
+        "setsid",
+        "--ctty",
+        os.environ["USHER_RUN"],
+        "--use",
+        "cores=1",
+        "--",
+        "sh",
+        "-c",
+        "echo ready; exec cat",
+    ]
+    env = {"PATH": os.environ["PATH"], **cores.environment}
+    with subprocess.Popen(
+        ["env", "--default-signal", *command], env=env, stdin=other_end, stdout=subprocess.PIPE
+    ) as running:
+        assert running.stdout.readline() == b"ready\n"
+        os.write(terminal, b"\x03")
+        assert running.wait(timeout=60) == -signal.SIGINT
+    os.close(terminal)
+    os.close(other_end)
+    assert cores.requests[-1].path.endswith("/release")
+
+
+def test_the_file_of_a_token_is_read_again_when_it_has_expired(cores, tmp_path):
+    def token(ends):
+        return "e30." + base64.urlsafe_b64encode(b'{"exp": %d}' % ends).decode().rstrip("=") + ".c2ln"
+
+    file = tmp_path / "token"
+    file.write_text(token(time.time() + 10))
+    with cores.seat(use={"cores": 4}):
+        running = start(cores, "--wait", "10m", "--jwt-token-file", file, "--", "true")
+        eventually(lambda: cores.requests[-1].path.endswith("/wait"))
+        file.write_text(fresh := token(4_000_000_000))
+    running.communicate(timeout=120)
+    assert fresh in str([request for request in cores.requests if request.path.endswith("/acquire")][-1].body)
 
 
 def test_sigterm_gives_the_ticket_up(cores):

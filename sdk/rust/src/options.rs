@@ -226,7 +226,7 @@ impl Options {
     /// Adds a unit or a counted feature that this job needs, as in `using("cores", 16)`. It gets all of them or none.
     /// Without any, the plan's default use is charged.
     pub fn using(mut self, name: impl Into<String>, count: u32) -> Self {
-        self.named.insert(name.into(), count);
+        self.named.insert(name.into().to_ascii_lowercase(), count);
         self
     }
 

@@ -7,10 +7,10 @@ use trust::SessionUse;
 use crate::error::Error;
 
 const NAMES_MAX: usize = 16;
-const NAME_BYTES_MAX: usize = 32;
+const NAME_BYTES_MAX: usize = 40;
 const COUNT_MAX: u32 = 1_000_000_000;
 
-/// The counts by name. It is empty if the application names nothing.
+/// The counts by name, in lower case. It is empty if the application names nothing.
 pub(crate) type Use = BTreeMap<String, u32>;
 
 /// Reads a text such as `cores=16,solver=1`.
@@ -20,10 +20,10 @@ pub(crate) fn parse(text: &str) -> Result<Use, Error> {
         let (name, count) = pair
             .split_once('=')
             .ok_or_else(|| Error::configuration(format!("use has {pair:?}; write NAME=COUNT, such as cores=16.")))?;
-        let name = name.trim_end();
+        let name = name.trim_end().to_ascii_lowercase();
         // `check` names a count that cannot be read.
         if named
-            .insert(name.to_owned(), count.trim_start().parse().unwrap_or(0))
+            .insert(name.clone(), count.trim_start().parse().unwrap_or(0))
             .is_some()
         {
             return Err(Error::configuration(format!("use names {name:?} twice.")));
@@ -33,14 +33,16 @@ pub(crate) fn parse(text: &str) -> Result<Use, Error> {
 }
 
 pub(crate) fn check(named: &Use) -> Result<(), Error> {
-    let is_allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-');
+    let is_allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-' | b'.' | b'/' | b'+');
     let is_name = |name: &str| {
-        name.len() <= NAME_BYTES_MAX && matches!(name.as_bytes(), [b'a'..=b'z', ..]) && name.bytes().all(is_allowed)
+        name.len() <= NAME_BYTES_MAX
+            && matches!(name.as_bytes(), [b'a'..=b'z' | b'0'..=b'9', ..])
+            && name.bytes().all(is_allowed)
     };
     let fault = |(name, count): (&String, &u32)| match name.as_str() {
         "seats" => Some("use names seats; leave it out, because every session takes one seat.".to_owned()),
         _ if !is_name(name) => Some(format!(
-            "use names {name:?}; a name has 1 to 32 of a-z, 0-9, _ and -, and starts with a letter."
+            "use names {name:?}; a name has 1 to 40 of A-Z, a-z, 0-9, _, -, ., / and +, and starts with a letter or a digit."
         )),
         _ => (!(1..=COUNT_MAX).contains(count))
             .then(|| format!("use: the count of {name} must be a whole number from 1 to 1,000,000,000.")),

@@ -37,7 +37,7 @@ def test_a_job_gets_all_of_its_units_or_none(sdk: Sdk, machine: Machine, serve: 
 
     server.requests.clear()
     many = ",".join(f"u{number}=1" for number in range(17))
-    for use in ("cores=0", "cores=-1", "cores=1000000001", "Cores=1", "1st=1", f"{'a' * 33}=1", "seats=1", many):
+    for use in ("cores=0", "cores=-1", "cores=1000000001", "co res=1", "_a=1", f"{'a' * 41}=1", "Seats=1", many):
         error = other.set(use=use).error("acquire")
         assert (error["code"], error["message"][:3]) == ("CONFIGURATION", "use"), use
     assert other.set(use="", project="a" * 129).refusal() == "CONFIGURATION"

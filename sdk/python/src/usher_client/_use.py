@@ -19,19 +19,23 @@ _USER_VARIABLES = ("LOGNAME", "USER", "USERNAME")
 
 
 def read_use(use: Optional[Mapping[Any, Any]]) -> Use:
-    """Return a checked copy of the argument `use`."""
-    named = dict(use or {})
-    if len(named) > NAMES_MAX:
-        raise ConfigurationError(f"use has {len(named)} names; it may have {NAMES_MAX}.")
-    for name, count in named.items():
-        if not isinstance(name, str) or not re.fullmatch(r"[a-z][a-z0-9_-]{0,31}", name):
+    """Return a checked copy of the argument `use`, with its names in lower case."""
+    given, named = dict(use or {}), {}
+    if len(given) > NAMES_MAX:
+        raise ConfigurationError(f"use has {len(given)} names; it may have {NAMES_MAX}.")
+    for name, count in given.items():
+        if not isinstance(name, str) or not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_./+-]{0,39}", name):
             raise ConfigurationError(
-                f"use names {name!r:.40}; a name has 1 to 32 of a-z, 0-9, _ and -, and starts with a letter."
+                f"use names {name!r:.50}; a name has 1 to 40 of A-Z, a-z, 0-9, _, -, ., / and +, and starts with a "
+                "letter or a digit."
             )
-        if name == "seats":
+        if name.lower() == "seats":
             raise ConfigurationError("use names seats; leave it out, because every session takes one seat.")
+        if name.lower() in named:
+            raise ConfigurationError(f"use names {name!r} twice.")
         if not isinstance(count, int) or isinstance(count, bool) or not 1 <= count <= COUNT_MAX:
             raise ConfigurationError(f"use: the count of {name} must be a whole number from 1 to {COUNT_MAX:,}.")
+        named[name.lower()] = count
     return MappingProxyType(named)
 
 

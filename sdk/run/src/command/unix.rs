@@ -1,6 +1,6 @@
 //! Linux and macOS. Signals arrive as bytes on a socket, so that one wait covers them and the end of a child.
 
-use std::ffi::c_int;
+use std::ffi::{c_int, c_void};
 use std::io::{self, Read};
 use std::os::fd::IntoRawFd;
 use std::os::unix::net::UnixStream;
@@ -8,12 +8,36 @@ use std::process::Command;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::time::{Duration, Instant};
 
-use libc::{SIGCHLD, SIGHUP, SIGINT, SIGKILL, SIGQUIT, SIGTERM, pid_t};
+use libc::{
+    SIGALRM, SIGCHLD, SIGHUP, SIGINT, SIGKILL, SIGPROF, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGVTALRM, SIGXCPU,
+    SIGXFSZ, pid_t,
+};
+
+/// Marks a signal that the terminal has sent to the whole process group, and so to the command too.
+const FROM_TERMINAL: u8 = 0x80;
 
 static SIGNALS: AtomicI32 = AtomicI32::new(-1);
 
-extern "C" fn on_signal(signal: c_int) {
-    let byte = signal.to_le_bytes()[0];
+/// The signals that would end this process, and that another one may mean for the command.
+fn forwarded() -> impl Iterator<Item = c_int> {
+    #[cfg(target_os = "linux")]
+    let more = [libc::SIGIO, libc::SIGPWR]
+        .into_iter()
+        .chain(libc::SIGRTMIN()..=libc::SIGRTMAX());
+    #[cfg(not(target_os = "linux"))]
+    let more = [];
+    [
+        SIGTERM, SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGXCPU, SIGXFSZ, SIGVTALRM, SIGPROF,
+    ]
+    .into_iter()
+    .chain(more)
+}
+
+extern "C" fn on_signal(signal: c_int, info: *mut libc::siginfo_t, _: *mut c_void) {
+    // SAFETY: with `SA_SIGINFO`, the system passes valid information. It names no sender for a key on the terminal.
+    let is_typed =
+        matches!(signal, SIGINT | SIGQUIT) && (cfg!(not(target_os = "linux")) || unsafe { (*info).si_pid() } == 0);
+    let byte = signal.to_le_bytes()[0] | if is_typed { FROM_TERMINAL } else { 0 };
     // SAFETY: `write` may be called in a signal handler, and the socket is never closed.
     unsafe { libc::write(SIGNALS.load(Ordering::Relaxed), (&raw const byte).cast(), 1) };
 }
@@ -26,6 +50,8 @@ pub(crate) struct Supervisor {
     command: pid_t,
     /// The command's exit code, once it has ended.
     code: Option<i32>,
+    /// Whether Ctrl-C was pressed.
+    is_interrupted: bool,
 }
 
 impl Supervisor {
@@ -39,13 +65,14 @@ impl Supervisor {
         let (signals, sender) = UnixStream::pair()?;
         sender.set_nonblocking(true)?;
         SIGNALS.store(sender.into_raw_fd(), Ordering::Relaxed);
-        for signal in [SIGTERM, SIGHUP, SIGINT, SIGQUIT, SIGCHLD] {
+        for signal in forwarded().chain([SIGCHLD]) {
             // SAFETY: zeros are a valid action, and the handler is safe to run at any moment.
             unsafe {
                 let mut action: libc::sigaction = std::mem::zeroed();
                 libc::sigaction(signal, std::ptr::null(), &raw mut action);
                 if action.sa_sigaction != libc::SIG_IGN || signal == SIGCHLD {
-                    (action.sa_sigaction, action.sa_flags) = (on_signal as *const () as usize, libc::SA_RESTART);
+                    action.sa_sigaction = on_signal as *const () as usize;
+                    action.sa_flags = libc::SA_RESTART | libc::SA_SIGINFO;
                     libc::sigaction(signal, &raw const action, std::ptr::null_mut());
                 }
             }
@@ -56,14 +83,15 @@ impl Supervisor {
             inherited: children(own_id()),
             command: 0,
             code: None,
+            is_interrupted: false,
         })
     }
 
     /// Before the command has started: the exit code, if a signal has arrived.
     pub(crate) fn interruption(&mut self) -> Option<i32> {
         self.next_signal(Duration::from_millis(1))
-            .filter(|signal| *signal != SIGCHLD)
-            .map(|signal| 128 + signal)
+            .filter(|(signal, _)| *signal != SIGCHLD)
+            .map(|(signal, _)| 128 + signal)
     }
 
     pub(crate) fn start(&mut self, command: &mut Command) -> io::Result<()> {
@@ -74,7 +102,7 @@ impl Supervisor {
     /// Waits up to `timeout`, and returns the exit code if the command has ended. Signals from the terminal have already
     /// reached the command, so they are not forwarded.
     pub(crate) fn wait(&mut self, timeout: Duration) -> Option<i32> {
-        if let Some(signal @ (SIGTERM | SIGHUP)) = self.next_signal(timeout) {
+        if let Some((signal, false)) = self.next_signal(timeout).filter(|(signal, _)| *signal != SIGCHLD) {
             let others = if self.waits_for_children {
                 self.own_children()
             } else {
@@ -111,6 +139,18 @@ impl Supervisor {
         }
     }
 
+    /// Returns the exit code, unless Ctrl-C has caused it. A shell leaves its loop only if this process dies of the signal too.
+    pub(crate) fn finish(self, code: i32) -> i32 {
+        if self.is_interrupted && code == 128 + SIGINT {
+            // SAFETY: both take only numbers.
+            unsafe {
+                libc::signal(SIGINT, libc::SIG_DFL);
+                libc::raise(SIGINT);
+            }
+        }
+        code
+    }
+
     /// Sends a signal once to the command, if it still runs, and to these other processes.
     fn send(&self, signal: c_int, mut others: Vec<pid_t>) {
         others.retain(|process| *process != self.command);
@@ -126,13 +166,15 @@ impl Supervisor {
         own
     }
 
-    fn next_signal(&mut self, timeout: Duration) -> Option<c_int> {
+    /// The signal, and whether it comes from the terminal.
+    fn next_signal(&mut self, timeout: Duration) -> Option<(c_int, bool)> {
         let mut byte = [0];
         self.signals
             .set_read_timeout(Some(timeout))
             .and_then(|()| self.signals.read_exact(&mut byte))
             .ok()?;
-        Some(byte[0].into())
+        self.is_interrupted |= c_int::from(byte[0]) == SIGINT | c_int::from(FROM_TERMINAL);
+        Some(((byte[0] & !FROM_TERMINAL).into(), byte[0] & FROM_TERMINAL != 0))
     }
 }
 

@@ -78,6 +78,11 @@ impl Supervisor {
         IS_INTERRUPTED.load(Ordering::Relaxed).then_some(EXIT_INTERRUPTED)
     }
 
+    #[allow(clippy::unused_self, reason = "each system has the same methods")]
+    pub(crate) fn finish(self, code: i32) -> i32 {
+        code
+    }
+
     pub(crate) fn start(&mut self, command: &mut Command) -> io::Result<()> {
         self.command = Some(command.spawn()?);
         Ok(())
