@@ -77,6 +77,20 @@ impl Seen {
                     let (holding, seats) = (ledger.holding(no).unwrap(), ledger.seats(license).unwrap());
                     let mut tickets = ledger.tickets_of(license);
                     self.note("granted beside a saving", tickets.any(|it| it.turn == Turn::Saving));
+                    let limits = || {
+                        holding
+                            .demand
+                            .charges
+                            .iter()
+                            .filter(|it| matches!(it.counter, Counter::Limit(_)))
+                    };
+                    let parts = limits().filter(|it| it.reserve.is_some()).count();
+                    self.note("used two reservations", parts > 1);
+                    self.note("used a chosen reservation after waiting", parts > 0 && waited.is_some());
+                    self.note(
+                        "counted under a further maximum",
+                        limits().any(|it| it.maximum.is_some()),
+                    );
                     self.note("granted after waiting", waited.is_some());
                     self.note("granted at a site", is_site && holding.demand.charges.len() > 1);
                     self.note("granted as overage", seats.overage > 0 && seats.in_use == seats.limit);
@@ -159,7 +173,7 @@ proptest! {
 #[test]
 fn the_random_commands_reach_every_state_of_sharing() {
     let (mut runner, mut seen) = (TestRunner::deterministic(), Seen::default());
-    for _ in 0..48 {
+    for _ in 0..64 {
         seen.run(sharing::run(200..201).new_tree(&mut runner).unwrap().current());
     }
     let expected = [
@@ -186,6 +200,9 @@ fn the_random_commands_reach_every_state_of_sharing() {
         "granted to a named seat",
         "borrowed",
         "used a reservation",
+        "used two reservations",
+        "used a chosen reservation after waiting",
+        "counted under a further maximum",
         "ended by a grant",
         "waited through a set-back",
         "waited beside a ghost",

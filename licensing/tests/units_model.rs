@@ -14,7 +14,7 @@ use licensing::time::{At, Span};
 use proptest::prelude::*;
 
 use crate::naive::units::{Job, Pool};
-use crate::random::sharing::{facts, groups, named, rule, set_units, unit_terms};
+use crate::random::sharing::{facts, groups, named, overlapping, put_rules, rule, set_units, unit_terms};
 use crate::random::{Dice, Rolls, START, catalogue, cluster, config, license_id, terms};
 
 /// Sessions expire long before their grace period ends, so many jobs are ghosts.
@@ -27,7 +27,7 @@ struct World {
 }
 
 impl World {
-    fn new(terms: PlanTerms, dice: &mut Dice<'_>) -> Self {
+    fn new(terms: PlanTerms, combine: Option<bool>, dice: &mut Dice<'_>) -> Self {
         let terms = PlanTerms {
             seats: 9,
             ttl: Span::from_secs(6),
@@ -47,25 +47,26 @@ impl World {
             model: Pool {
                 terms: unit_terms(dice),
                 rules,
+                combine: combine == Some(true),
                 jobs: Vec::new(),
             },
             now: START,
         };
-        let start = [cluster::raise(3)].into_iter().chain(catalogue([terms.clone(), terms]));
+        let start = [cluster::raise(3 + u32::from(combine.is_some()))]
+            .into_iter()
+            .chain(catalogue([terms.clone(), terms]));
         for command in start.chain([set_units(0, world.model.terms.clone())]) {
             world.apply(command);
         }
-        for rule in (0..4)
-            .map(|_| rule(dice, true))
+        let shared = overlapping(&Counter::named("cores")).into_iter();
+        for rule in shared
+            .filter(|_| combine.is_some())
+            .chain((0..4).map(|_| rule(dice, true)))
             .filter(|rule| rule.counter != Counter::Seats)
         {
             let mut rules = world.model.rules.clone();
             rules.rules.push(rule);
-            let set = Command::SetRules {
-                license: license_id(0),
-                if_version: None,
-                rules: Arc::new(rules.clone()),
-            };
+            let set = put_rules(license_id(0), Arc::new(rules.clone()), combine);
             if let Outcome::Changed { .. } = world.apply(set) {
                 world.model.rules = rules;
             }
@@ -124,6 +125,7 @@ impl World {
             facts,
             until: self.now.after(GRACE),
             costs: BTreeMap::new(),
+            parts: BTreeMap::new(),
         };
         assert_eq!(answer, self.model.acquire(job, &named, replaces), "to {named:?}");
     }
@@ -135,11 +137,12 @@ proptest! {
     #[test]
     fn units_and_rules_decide_as_in_the_model(
         terms in terms(),
+        combine in any::<Option<bool>>(),
         first in any::<Rolls>(),
         steps in prop::collection::vec(any::<[u16; 6]>(), 1..80),
     ) {
         let ledger = &Ledger::new();
-        let mut world = World::new(terms, &mut Dice { ledger, now: START, rolls: first.iter() });
+        let mut world = World::new(terms, combine, &mut Dice { ledger, now: START, rolls: first.iter() });
         for rolls in steps {
             world.step(&mut Dice { ledger, now: START, rolls: rolls.iter() });
         }

@@ -11,7 +11,7 @@ use licensing::id::{DocumentId, LoginId, PersonId, RequestId, SecretHash, Sessio
 use licensing::outcome::Outcome;
 use licensing::people::{AcceptInvitation, CreatePerson, NewInvitation, Role, SignIn, UpdatePerson, User};
 use licensing::seat::{AcquireByUser, Acquirer, ClientInfo, Detail, Mark};
-use licensing::sharing::{Counter, Effect, Facts, Per, Rule, Rules, Subject, UNITS_MAX};
+use licensing::sharing::{Counter, Effect, Facts, NAMES_MAX, Per, Rule, Rules, Subject};
 use licensing::time::{At, Span};
 
 use crate::examples;
@@ -60,7 +60,7 @@ fn with_client(number: u64, client: ClientInfo, details: Vec<Detail>) -> Command
 }
 
 fn unit_names() -> Vec<String> {
-    (0..UNITS_MAX).map(|number| format!("u{number:031}")).collect()
+    (0..NAMES_MAX).map(|number| format!("u{number:031}")).collect()
 }
 
 /// An acquire with every text, a user, and all units.
@@ -227,6 +227,9 @@ fn weigh_sessions(weighed: &mut Weighed) {
 
     let ticket = |world: &World| world.ledger.tickets_of(LICENSE).last().unwrap().no;
     scale.weigh("keeping a ticket", 20, |_, world| Command::KeepTicket {
+        ticket: ticket(world),
+    });
+    scale.weigh("passing over a ticket", 20, |_, world| Command::PassOverTicket {
         ticket: ticket(world),
     });
     scale.weigh("leaving the queue", tickets, |_, world| Command::LeaveQueue {

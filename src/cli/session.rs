@@ -69,8 +69,19 @@ const KIND: Kind = Kind {
     columns: &[
         ("SESSION", |item| cell(item, "/session")),
         ("LICENSE", |item| cell(item, "/license")),
-        ("USER", |item| cell(item, "/user/email")),
+        ("USER", |item| {
+            cell(
+                item,
+                if item["user"]["email"].is_string() {
+                    "/user/email"
+                } else {
+                    "/system_user"
+                },
+            )
+        }),
         ("HOST", |item| cell(item, "/client/hostname")),
+        ("PROJECT", |item| cell(item, "/project")),
+        ("UNITS", |item| counts(&item["units"])),
         ("APP", |item| Cell::new(app(item))),
         ("GRANTED", |item| minute(item, "/granted_at")),
         ("ENDS IN", |item| span(item, "/expires_in_seconds")),

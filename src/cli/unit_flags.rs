@@ -1,7 +1,7 @@
 //! The flags for the units of a plan, and the counts that commands take and show.
 
 use clap::Args;
-use licensing::sharing::is_unit_name;
+use licensing::sharing::{NAME_FORM, is_unit_name};
 use serde_json::{Map, Value, json};
 
 use super::Answered;
@@ -14,10 +14,11 @@ pub(super) fn named<'a>(text: &'a str, example: &str) -> Result<(String, &'a str
     let (name, value) = pasted::name(text)
         .split_once('=')
         .ok_or_else(|| format!("expected a name and a value, such as {example}"))?;
-    if !is_unit_name(name.trim()) {
-        return Err("a name has 1 to 32 of a-z 0-9 _ and -, begins with a letter and is not `seats`".to_owned());
+    let name = name.trim().to_ascii_lowercase();
+    if !is_unit_name(&name) {
+        return Err(NAME_FORM.to_owned());
     }
-    Ok((name.trim().to_owned(), value.trim()))
+    Ok((name, value.trim()))
 }
 
 pub(super) fn number(text: &str, example: &str) -> Result<u32, String> {
@@ -106,8 +107,8 @@ impl UnitFlags {
         let is_edited = self.edits() || !removed.is_empty();
         let current = |member: &str| plan[member].as_object().cloned().unwrap_or_default();
         let (mut units, mut features) = (current("units"), current("counted_features"));
-        for name in removed {
-            if units.remove(name).or_else(|| features.remove(name)).is_none() {
+        for name in removed.iter().map(|name| name.to_ascii_lowercase()) {
+            if units.remove(&name).or_else(|| features.remove(&name)).is_none() {
                 return Err(Failure::Usage(format!(
                     "--remove-unit: the plan has no unit or counted feature `{name}`"
                 )));
@@ -130,15 +131,20 @@ impl UnitFlags {
     }
 }
 
+/// A longer list is shortened.
+const LISTED_MAX: usize = 16;
+
 /// An object by name as the command line writes it.
 fn listed(members: &Value, value: impl Fn(&Value) -> String) -> Cell {
     let members = members.as_object().into_iter().flatten();
-    Cell::new(
-        members
-            .map(|(name, member)| format!("{name}={}", value(member)))
-            .collect::<Vec<_>>()
-            .join(", "),
-    )
+    let mut texts: Vec<_> = members
+        .map(|(name, member)| format!("{name}={}", value(member)))
+        .collect();
+    if texts.len() > LISTED_MAX {
+        let more = format!("and {} more; -o json has all", texts.drain(10..).count());
+        texts.push(more);
+    }
+    Cell::new(texts.join(", "))
 }
 
 /// Counts by name, such as `cores=16, points=25`.

@@ -1,6 +1,6 @@
 //! Commands and their exact output.
 
-use crate::usher::{Dev, Ended, compare, wait_for};
+use crate::usher::{Dev, Ended, compare, directory, shown, wait_for};
 
 #[test]
 fn products_plans_and_customers() {
@@ -59,6 +59,31 @@ fn units_and_rules() {
     assert_eq!(dev.usher(&addition).json()["units"][1]["amount"], 96);
     text += &dev.transcript(&lines.each_ref().map(String::as_str));
     compare("units_and_rules", &text);
+}
+
+#[test]
+fn an_options_file() {
+    let (dev, folder) = (Dev::start(), directory());
+    dev.usher("plan create coditect hpc --seats unlimited --unit Signal_Kit=8 --unit geo/info=2")
+        .expect_code(0);
+    let sold = dev
+        .usher("license create --plan coditect:hpc --customer EXAMPLE-1 -o json")
+        .json();
+    let (file, key) = (folder.path().join("vendor.opt"), folder.path().join("key"));
+    let text =
+        b"# M\xfcller's group\r\nGROUP cfd ann j\xc3\xbcrg\r\nRESERVE 3 Signal_Kit GROUP cfd\r\nTIMEOUTALL 900\r\n";
+    std::fs::write(&file, text).unwrap();
+    std::fs::write(&key, sold["license_key"].as_str().unwrap()).unwrap();
+    let (id, file, key) = (sold["id"].as_str().unwrap(), shown(&file), shown(&key));
+    let lines = [
+        format!("license rules import {id} {file}"),
+        format!("license rules import {id} {file} --yes"),
+        format!("license rules list {id}"),
+        format!("license rules import {id} {file} --yes --partial"),
+        format!("license status --license-key-file {key}"),
+    ];
+    let text = dev.transcript(&lines.each_ref().map(String::as_str));
+    compare("options_file", &text.replace(&file, "vendor.opt").replace(&key, "key"));
 }
 
 #[test]

@@ -190,7 +190,8 @@ impl Fixture {
             }),
             "NewPool" => json!({"name": "New", "plan": "pro", "seats": 1, "units": {"cores": 1}}),
             "NewUsageReport" => json!({"from": "2020-01-01", "to": "2020-02-01"}),
-            "KeyCheck" | "MachinesRequest" => json!({"license_key": self.sold.key}),
+            "KeyCheck" => json!({"license_key": self.sold.key, "with_use": true}),
+            "MachinesRequest" => json!({"license_key": self.sold.key}),
             "ExplainRequest" => json!({"link": "why_0000"}),
             "NewJoinToken" | "NewUserToken" => json!({"expires_seconds": 60}),
             "Transfer" => json!({"to": 1}),
@@ -293,11 +294,14 @@ fn valid_for_activations(schema: &str) -> Option<Value> {
 fn valid_for_sharing(schema: &str, seat: &Value) -> Option<Value> {
     Some(match schema {
         "WaitRequest" => json!({"ticket": seat["session_id"], "position": 1, "seconds": 0}),
-        "FreeRequest" => json!({"token": "free_0", "unit": "cores"}),
+        "FreeRequest" => json!({"token": "free_0", "unit": "cores", "group": "cfd"}),
         "OwnUnits" => json!({"if_version": 1, "own": {"cores": 1}}),
         "NewAddition" => json!({"unit": "cores", "count": 1, "until": "2999-01-01"}),
-        "WhichAddition" => json!({"id": "1"}),
-        "NewRules" => json!({"if_version": 0, "patience_seconds": 1, "groups": [], "rules": []}),
+        "WhichAddition" | "WhichTicket" => json!({"id": "1"}),
+        "OptionsFile" => json!({"file": "NOLOG IN"}),
+        "NewRules" => {
+            json!({"if_version": 0, "patience_seconds": 1, "combine": true, "show_names": true, "warnings": [], "groups": [], "rules": []})
+        }
         "RuleTestRequest" => json!({
             "use": {"cores": 1}, "user": "a@b.example", "groups": ["cfd"], "address": "10.0.0.1", "system_user": "ann",
             "host": "lab-1", "project": "wing",

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use usher_api::access_table;
 
 use crate::people::Person;
-use crate::support::{Answer, TestServer, text};
+use crate::support::{Answer, Options, TestServer, text};
 
 /// The columns of the table, in order.
 const ROLES: [&str; 6] = ["owner", "operator", "support", "auditor", "member-admin", "member"];
@@ -225,6 +225,8 @@ fn body(method: &str, path: &str) -> Value {
         }
         ("POST", "/licenses/{id}/billing/change") => json!({"proration_date": 1}),
         ("POST", "/licenses/{id}/share-key") => json!({"shared": true}),
+        ("POST", "/licenses/{id}/end-ticket") => json!({"id": "1"}),
+        ("POST", "/licenses/{id}/rules/translate") => json!({"file": "NOLOG IN"}),
         ("PUT", "/licenses/{id}/rules") => json!({"rules": []}),
         ("PATCH", "/people/{id}") => json!({"name": "Probed"}),
         ("POST", "/licenses/{id}/assign" | "/licenses/{id}/unassign") => json!({"email": "probed@elsewhere.example"}),
@@ -234,7 +236,10 @@ fn body(method: &str, path: &str) -> Value {
 
 /// The permissions match the table, and authorised callers can only use their own objects.
 async fn probe(roles: &[&'static str]) {
-    let server = TestServer::start().await;
+    let mut options = Options::default();
+    // One person tries every change.
+    options.api_limits.customers.changes_per_hour *= 10;
+    let server = TestServer::with(options).await;
     let product = json!({"code": "coditect", "name": "Coditect", "key_prefix": "CODITECT"});
     let product = text(&server.post("/products", product).await.expect(201)["id"]);
     let plan = json!({"product": "coditect", "code": "pro", "name": "Pro", "seats": 5});

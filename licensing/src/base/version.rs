@@ -130,6 +130,9 @@ features! {
     V4 CountedPermits "limits": "a customer's new key spends moves, and returned permits are counted";
     V4 CountedRevocations "limits": "a session that a customer ends counts as an offline app until its application knows";
     V4 ExactCosts "limits": "a use that costs more than 4,294,967,294 of a unit is refused";
+    V4 ManyUnits "pools": "more than 16 units or 64 counted features, and names that SDKs of 0.3.0 cannot send";
+    V4 RuleSettings "pools": "rules that combine, rules for counted features, names in `license status`, and a summary of changed rules";
+    V4 JobQueue "pools": "only a process passes a saving, not its host; tickets are limited for each user; a ticket whose client is gone gets no turn";
 }
 
 #[cfg(test)]

@@ -40,11 +40,12 @@ impl Ledger {
         };
         let is_shared = terms.settings.units.is_some() || request.may_wait || request.facts.is_some();
         let units = terms.settings.units.as_ref().map_or(0, |terms| terms.units.len());
+        let limits = self.sharing.rulebooks.of(request.license).limits.len();
         Session::bytes_with(request.client)
             + request.user.map_or(0, |by_user| by_user.user.bytes())
             + terms.activation.map_or(0, |_| Activation::BYTES)
             + if is_shared {
-                Demand::bytes_at_most(units, request.facts)
+                Demand::bytes_at_most(units, limits, request.facts)
             } else {
                 0
             }
@@ -96,7 +97,9 @@ impl Ledger {
             Command::Release { session }
             | Command::RevokeSession { session, .. }
             | Command::EndLoan { session, .. } => self.license_of(*session)?,
-            Command::KeepTicket { ticket } | Command::LeaveQueue { ticket } => self.ticket(*ticket)?.license,
+            Command::KeepTicket { ticket } | Command::LeaveQueue { ticket } | Command::PassOverTicket { ticket } => {
+                self.ticket(*ticket)?.license
+            }
             other => other.about().license()?,
         };
         Some((license, self.queue_work(license)))

@@ -143,6 +143,8 @@ impl Ledger {
                 if_version,
                 rules,
             } => self.set_rules(*license, *if_version, rules),
+            Command::PutRules(put) => self.put_rules(put),
+            Command::PassOverTicket { ticket } => Ok(self.pass_over_ticket(*ticket)),
             Command::KeepTicket { ticket } => self.keep_ticket(*ticket),
             Command::LeaveQueue { ticket } => Ok(self.leave_queue(actor, *ticket)),
             Command::EndSessions { license } => self.end_sessions(actor, *license),

@@ -144,7 +144,7 @@ impl Ledger {
 
     /// Whether the rules of a license have an effect, and can be changed.
     pub fn uses_rules(&self, license: LicenseId) -> bool {
-        self.validate_rules(license, &Rules::default()).is_ok()
+        self.validate_rules(license, &Rules::default(), false).is_ok()
     }
 
     /// Whether a customer was erased, and has not been given a name since.

@@ -76,7 +76,11 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
     let said = match (&proposal.command, &applied.outcome) {
         (Command::Tick, Outcome::Done) => History::ALL.into_iter().filter(dropped).count(),
         (
-            Command::Heartbeat { .. } | Command::NoteUse { .. } | Command::CheckPermit(_) | Command::KeepTicket { .. },
+            Command::Heartbeat { .. }
+            | Command::NoteUse { .. }
+            | Command::CheckPermit(_)
+            | Command::KeepTicket { .. }
+            | Command::PassOverTicket { .. },
             _,
         )
         | (_, Outcome::Rejected(Rejection::DocumentChanged) | Outcome::Permitted(_) | Outcome::Queued(_)) => 0,

@@ -1,6 +1,6 @@
 //! How the users of a floating license share it: counted units, the queue, and the administrator's rules.
 //!
-//! Read the rules in this order: `demand` (what a request costs), `capacity` and `fit` (whether it fits), `admit` (grant, ticket or
+//! Read the rules in this order: `demand` (what a request costs), `capacity`, `place` and `fit` (whether it fits), `admit` (grant, ticket or
 //! refusal), `holding` (its start and end), `tickets` and `serve` (the queue), then the commands of operators: `units`,
 //! `rulebook` and `site`.
 
@@ -27,6 +27,7 @@ pub(crate) mod rules {
     pub(crate) mod demand;
     pub(crate) mod fit;
     pub(crate) mod holding;
+    pub(crate) mod place;
     pub(crate) mod read;
     pub(crate) mod rulebook;
     pub(crate) mod serve;
@@ -43,8 +44,9 @@ pub(crate) mod laws {
     pub(crate) mod queue;
 }
 
+pub use rules::demand::listed;
 pub use rules::read::RuleTest;
-pub use types::commands::{ChangeUnits, UnitChange};
+pub use types::commands::{ChangeUnits, PutRules, RuleChanges, UnitChange};
 pub use types::demand::{Charge, Counter, Counts, Demand, Holding, Level, Requester, Tenure, UnitUse};
 pub use types::facts::{Facts, Match, Network, Subject};
 pub use types::queue::{
@@ -55,6 +57,6 @@ pub use types::rules::{
     SUBJECTS_MAX, TEXT_BYTES_MAX,
 };
 pub use types::units::{
-    ADDITIONS_MAX, Addition, COUNT_MAX, CountedFeature, Counting, FEATURES_MAX, LicenseUnits, NAME_CHARS_MAX,
-    UNITS_MAX, Unit, UnitTerms, is_unit_name,
+    ADDITIONS_MAX, Addition, COUNT_MAX, CountedFeature, Counting, LicenseUnits, NAME_CHARS_MAX, NAME_FORM, NAMES_MAX,
+    UNITS_MAX, Unit, UnitLimits, UnitTerms, is_simple_name, is_unit_name,
 };

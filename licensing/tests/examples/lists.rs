@@ -8,10 +8,11 @@ use licensing::catalogue::{
 };
 use licensing::command::Command;
 use licensing::erasure::{Erase, Erasure, Personal, TextHash};
-use licensing::id::{ActivationNo, ApiTokenId, HolderKey, Seq, SessionNo};
+use licensing::id::{ActivationNo, ApiTokenId, HolderKey, Seq, SessionNo, TicketNo};
 use licensing::loan::PutLoan;
 use licensing::row::Row;
 use licensing::seat::{Closing, Detail, EndCause};
+use licensing::sharing::{PutRules, RuleChanges};
 use licensing::site::PutGrant;
 use licensing::write::Write;
 
@@ -30,7 +31,11 @@ pub(crate) fn plan_settings() -> Vec<PlanSetting> {
 }
 
 pub(crate) fn license_settings() -> Vec<LicenseSetting> {
-    vec![LicenseSetting::Dates(DATES)]
+    vec![
+        LicenseSetting::Dates(DATES),
+        LicenseSetting::CombinesRules(true),
+        LicenseSetting::ShowsNames(true),
+    ]
 }
 
 pub(super) fn put_license() -> Box<PutLicense> {
@@ -73,6 +78,22 @@ pub(super) fn commands() -> Vec<Command> {
             ],
             records: [1, 300].into(),
         })),
+        Command::PutRules(Box::new(PutRules {
+            license: LICENSE,
+            if_version: Some(2),
+            rules: sharing::rules(),
+            combine: true,
+            shows_names: false,
+            changes: RuleChanges {
+                added: 1,
+                changed: 2,
+                removed: 3,
+                groups: 4,
+            },
+        })),
+        Command::PassOverTicket {
+            ticket: TicketNo::new(9),
+        },
     ]
 }
 

@@ -176,6 +176,15 @@ pub(crate) fn commands() -> Vec<(&'static str, Command)> {
         .collect()
 }
 
+/// The same, each with a name that no other has.
+pub(crate) fn distinct_commands() -> Vec<(&'static str, Command)> {
+    let distinct = |(name, command)| match command {
+        Command::PutRules(_) => ("set_rules_with_settings", command),
+        _ => (name, command),
+    };
+    commands().into_iter().map(distinct).collect()
+}
+
 fn catalogue_commands() -> Vec<Command> {
     vec![
         Command::CreateProduct(CreateProduct {

@@ -82,7 +82,7 @@ fn rule(effect: Effect) -> Rule {
     }
 }
 
-fn rules() -> Arc<Rules> {
+pub(super) fn rules() -> Arc<Rules> {
     Arc::new(Rules {
         patience: Span::from_secs(300),
         groups: vec![Group {
@@ -291,7 +291,7 @@ pub(super) fn rows() -> [Row; 6] {
 }
 
 pub(crate) fn counters() -> Vec<Counter> {
-    vec![Counter::Seats, cores()]
+    vec![Counter::Seats, cores(), Counter::Limit("solver".into())]
 }
 
 pub(crate) fn countings() -> Vec<Counting> {

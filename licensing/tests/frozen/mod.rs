@@ -25,7 +25,7 @@ type Examples = Vec<(String, Vec<u8>)>;
 
 #[test]
 fn the_bytes_of_commands_are_frozen() {
-    check_file("commands", &encoded(examples::commands()));
+    check_file("commands", &encoded(examples::distinct_commands()));
     check_every_variant_is_there(&examples::commands());
 }
 

@@ -16,11 +16,14 @@ pub(crate) struct Job {
     pub(crate) until: At,
     /// For each counter, its cost and the position of its reservation.
     pub(crate) costs: BTreeMap<String, (u32, Option<usize>)>,
+    /// What it takes from each reservation, if it may use several.
+    pub(crate) parts: BTreeMap<usize, u32>,
 }
 
 pub(crate) struct Pool {
     pub(crate) terms: UnitTerms,
     pub(crate) rules: Rules,
+    pub(crate) combine: bool,
     pub(crate) jobs: Vec<Job>,
 }
 
@@ -41,28 +44,58 @@ impl Pool {
                 .map_or((name, 1), |it| (&it.unit, it.cost));
             job.costs.entry(unit.to_string()).or_default().0 += count * cost;
         }
-        for (unit, (_, reservation)) in &mut job.costs {
-            let access = self.first(unit, &job.facts, |it| matches!(it, Effect::Allow | Effect::Deny));
-            if access.is_some_and(|place| self.rules.rules[place].effect == Effect::Deny) {
+        for unit in job.costs.keys() {
+            let access = self.met(unit, &job.facts, |it| matches!(it, Effect::Allow | Effect::Deny));
+            if access
+                .first()
+                .is_some_and(|place| self.rules.rules[*place].effect == Effect::Deny)
+            {
                 return Err("DENIED_BY_RULE");
             }
-            *reservation = self.first(unit, &job.facts, |it| matches!(it, Effect::Reserve(_)));
         }
-        let alone = self.refusal(&[], std::slice::from_ref(&job));
+        let mut after = self.jobs.clone();
+        after.retain(|other| (Some(other.no), other.holder) != (replaces, job.holder));
+        let alone = self.refusal(&[], &[self.reserving(job.clone(), &[])]);
+        job = self.reserving(job, &after);
         for (unit, (_, reservation)) in job.costs.iter_mut().filter(|(unit, _)| self.is_largest(unit)) {
             let mut own = self.jobs.iter().filter(|other| other.holder == job.holder);
             *reservation = own
                 .find_map(|other| other.costs.get(unit))
                 .map_or(*reservation, |it| it.1);
         }
-        let mut after = self.jobs.clone();
-        after.retain(|other| (Some(other.no), other.holder) != (replaces, job.holder));
         after.push(job);
         if let Some(code) = self.refusal(&self.jobs, &after) {
             return Err(alone.map_or(code, |_| "USE_TOO_LARGE"));
         }
         self.jobs = after;
         Ok(())
+    }
+
+    /// The job with what it takes from reservations beside other jobs.
+    fn reserving(&self, mut job: Job, others: &[Job]) -> Job {
+        for (unit, (cost, reservation)) in &mut job.costs {
+            let places = self.met(unit, &job.facts, |it| matches!(it, Effect::Reserve(_)));
+            let room = |place: usize| {
+                let reserved = self.rules.rules[place].effect.count().unwrap();
+                reserved.saturating_sub(self.under(others, unit, place))
+            };
+            if places.len() < 2 || self.is_largest(unit) {
+                *reservation = places.into_iter().rev().max_by_key(|place| room(*place));
+                continue;
+            }
+            let mut left = *cost;
+            for place in places {
+                job.parts.insert(place, left.min(room(place)));
+                left = left.saturating_sub(room(place));
+            }
+        }
+        job
+    }
+
+    /// The use under a reservation.
+    fn under(&self, jobs: &[Job], unit: &str, place: usize) -> u32 {
+        let parts: u32 = jobs.iter().filter_map(|job| job.parts.get(&place)).sum();
+        parts + self.used(jobs, unit, |job| job.costs[unit].1 == Some(place))
     }
 
     /// The use of a unit by some jobs.
@@ -95,13 +128,13 @@ impl Pool {
                 |it| matches!(it, Effect::Maximum(_)),
                 |it| matches!(it, Effect::MaximumEach(..)),
             ];
-            for kind in kinds {
-                let Some(place) = self.first(unit, &new.facts, kind) else {
-                    continue;
-                };
+            for (kind, place) in kinds
+                .into_iter()
+                .flat_map(|kind| self.met(unit, &new.facts, kind).into_iter().map(move |it| (kind, it)))
+            {
                 let effect = self.rules.rules[place].effect;
                 let counts = |job: &Job| {
-                    self.first(unit, &job.facts, kind) == Some(place) && each(effect, job) == each(effect, new)
+                    self.met(unit, &job.facts, kind).contains(&place) && each(effect, job) == each(effect, new)
                 };
                 if exceeds(effect.count().unwrap(), &|jobs| self.used(jobs, unit, counts)) {
                     return Some("RULE_LIMIT_REACHED");
@@ -112,31 +145,45 @@ impl Pool {
         new.costs.keys().any(is_short).then_some("UNIT_LIMIT_REACHED")
     }
 
-    /// The use outside reservations, plus the larger of used and reserved for each of them.
+    /// The use, plus what is unused of each reservation.
     fn committed(&self, jobs: &[Job], unit: &str) -> u32 {
-        let under = |place| self.used(jobs, unit, |job| job.costs[unit].1 == place);
         let rules = self.rules.rules.iter().enumerate();
-        let reserved = rules.map(|(place, rule)| match rule.effect {
-            Effect::Reserve(count) if rule.counter.name() == unit => count.max(under(Some(place))),
+        let unused = rules.map(|(place, rule)| match rule.effect {
+            Effect::Reserve(count) if rule.counter.name() == unit => {
+                count.saturating_sub(self.under(jobs, unit, place))
+            }
             _ => 0,
         });
-        under(None) + reserved.sum::<u32>()
+        self.used(jobs, unit, |_| true) + unused.sum::<u32>()
     }
 
     fn is_largest(&self, unit: &str) -> bool {
         self.terms.units[unit].counting == Counting::Largest
     }
 
-    /// The first rule of a kind that matches.
-    fn first(&self, unit: &str, facts: &Facts, is_of_kind: fn(Effect) -> bool) -> Option<usize> {
-        let matches = |rule: &Rule| {
-            let in_doubt = matches!(rule.effect, Effect::Deny | Effect::Maximum(_) | Effect::MaximumEach(..));
-            rule.subjects
-                .as_ref()
-                .is_none_or(|subjects| self.is_any(subjects, facts, in_doubt))
+    /// The rules of a kind that apply: the first that matches, unless the rules combine.
+    fn met(&self, unit: &str, facts: &Facts, is_of_kind: fn(Effect) -> bool) -> Vec<usize> {
+        let matches = |rule: &Rule, in_doubt| {
+            let subjects = rule.subjects.as_ref();
+            subjects.is_none_or(|subjects| self.is_any(subjects, facts, in_doubt))
         };
-        let mut rules = self.rules.rules.iter();
-        rules.position(|rule| rule.counter.name() == unit && is_of_kind(rule.effect) && matches(rule))
+        let mut met: Vec<(usize, &Rule)> = Vec::new();
+        for (place, rule) in self.rules.rules.iter().enumerate() {
+            let in_doubt = matches!(rule.effect, Effect::Deny | Effect::Maximum(_) | Effect::MaximumEach(..));
+            let hides = |earlier: &Rule| match (earlier.effect, rule.effect) {
+                _ if !self.combine => true,
+                (Effect::MaximumEach(_, one), Effect::MaximumEach(_, other)) => {
+                    one == other && (matches(earlier, false) || !matches(rule, false))
+                }
+                (Effect::Maximum(_) | Effect::Reserve(_), _) => !matches(earlier, false) && !matches(rule, false),
+                _ => true,
+            };
+            let is_open = !met.iter().any(|(_, earlier)| hides(earlier));
+            if rule.counter.name() == unit && is_of_kind(rule.effect) && matches(rule, in_doubt) && is_open {
+                met.push((place, rule));
+            }
+        }
+        met.into_iter().map(|(place, _)| place).collect()
     }
 
     fn is_any(&self, subjects: &[Subject], facts: &Facts, in_doubt: bool) -> bool {

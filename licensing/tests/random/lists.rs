@@ -83,9 +83,16 @@ pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value 
         let later = run.events.split_off(run.events.len() * percent / 100);
         run.events.push(Event::Other(UPGRADE, Rolls::default()));
         for (event, (choice, rolls)) in later.into_iter().zip(choices.into_iter().cycle()) {
-            let maker = [BOTH_SETTINGS, OFFLINE_START, END_SESSIONS, ERASE]
-                .into_iter()
-                .nth(choice.into());
+            let maker = [
+                BOTH_SETTINGS,
+                OFFLINE_START,
+                END_SESSIONS,
+                ERASE,
+                sharing::RULES[0],
+                sharing::LOST_CONNECTION,
+            ]
+            .into_iter()
+            .nth(choice.into());
             run.events.extend(maker.map(|maker| Event::Other(maker, rolls)));
             run.events.push(match choice % 4 {
                 0 => event,

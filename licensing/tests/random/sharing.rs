@@ -8,13 +8,14 @@ use licensing::command::Command;
 use licensing::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo, TicketNo};
 use licensing::ledger::Ledger;
 use licensing::loan::BorrowWith;
-use licensing::seat::{Acquire, Detail};
+use licensing::seat::{Acquire, ClientInfo, Detail};
 use licensing::sharing::{
-    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Group, Network, Per, Rule, Rules, Subject,
-    Ticket, Turn, Unit, UnitChange, UnitTerms,
+    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Group, Network, Per, PutRules, Rule,
+    RuleChanges, Rules, Subject, Ticket, Turn, Unit, UnitChange, UnitTerms,
 };
 use licensing::site::{InstallGrantWith, InstallGrantWithUnits};
 use licensing::time::Span;
+use licensing::version::Feature;
 use licensing::write::Write;
 use proptest::prelude::*;
 
@@ -107,10 +108,19 @@ pub(crate) const UNITS: &[Maker] = &[
     }),
 ];
 
-const RULES: &[Maker] = &[Maker(1, |dice| {
-    let license = busy_license(dice);
-    set_rules(dice, license)
+pub(super) const RULES: &[Maker] = &[Maker(1, |dice| {
+    let (license, is_newest) = (busy_license(dice), dice.ledger.supports(Feature::RuleSettings));
+    set_rules(dice, license, is_newest)
 })];
+
+pub(super) const LOST_CONNECTION: Maker = Maker(1, |dice| {
+    if !dice.ledger.supports(Feature::JobQueue) {
+        return Command::Tick;
+    }
+    Command::PassOverTicket {
+        ticket: ticket_no(dice, |_| true),
+    }
+});
 
 const GRANTS: &[Maker] = &[Maker(1, |dice| {
     let serial = dice.ledger.site().map_or(0, |site| site.serial.to_le_bytes()[0]) + 1;
@@ -136,6 +146,11 @@ const GRANTS: &[Maker] = &[Maker(1, |dice| {
 
 /// A run in which licenses 0 and 2 have units, and license 1 only seats. Most requests are for license 0.
 pub(crate) fn run(events: Range<usize>) -> impl Strategy<Value = Run> {
+    run_at(events, any::<bool>())
+}
+
+/// The same at cluster version 3, or else at the newest.
+pub(crate) fn run_at(events: Range<usize>, is_newest: impl Strategy<Value = bool>) -> impl Strategy<Value = Run> {
     let event = prop_oneof![
         100 => commands(&[ACQUIRES]),
         110 => commands(&[CLIENTS]),
@@ -144,23 +159,24 @@ pub(crate) fn run(events: Range<usize>) -> impl Strategy<Value = Run> {
         40 => marked_event(),
         10 => commands(&[UNITS]),
         6 => commands(&[RULES]),
+        3 => commands(&[&[LOST_CONNECTION]]),
         4 => commands(&[licenses::TEMPORARY, licenses::LOANS]),
         2 => commands(&[licenses::CATALOGUE, licenses::DOCUMENTS, activations::STAFF]),
         2 => commands(&[activations::EPOCHS]),
         2 => commands(&[GRANTS, GRANTS, GRANTS, activations::GRANTS]),
     ];
     let events = prop::collection::vec(event, events);
-    ([terms(), terms()], any::<[Rolls; 3]>(), events).prop_map(|(terms, rolls, mut events)| {
+    ([terms(), terms()], any::<[Rolls; 3]>(), is_newest, events).prop_map(|(terms, rolls, is_newest, mut events)| {
         let ledger = &Ledger::new();
         let dice = |place: usize| Dice {
             ledger,
             now: START,
             rolls: rolls[place].iter(),
         };
-        let mut start = vec![cluster::found(), cluster::raise(3)];
+        let mut start = vec![cluster::found(), cluster::raise(3 + u32::from(is_newest))];
         start.extend(lending_catalogue(terms.map(roomy)));
         start.push(set_units(0, unit_terms(&mut dice(0))));
-        start.extend([1, 2].map(|place| set_rules(&mut dice(place), license_id(u8::from(place == 2)))));
+        start.extend([1, 2].map(|place| set_rules(&mut dice(place), license_id(u8::from(place == 2)), is_newest)));
         start.extend((0..3).map(|address| Command::AssignSeat {
             license: license_id(0),
             holder: HolderKey::from_bytes([0x60 + address; 16]),
@@ -213,7 +229,10 @@ fn acquire(license: LicenseId, hash: [u8; 32], replaces: Option<SessionNo>) -> C
         by_instance: None,
         fingerprint: FingerprintHash::from_bytes([machine; 32]),
         replaces,
-        client: None,
+        client: Some(Arc::new(ClientInfo {
+            instance: Some(format!("process{}", mark % 3).into()),
+            ..ClientInfo::default()
+        })),
     };
     // License 1 begins without units.
     let named = Some(named(cores, solvers)).filter(|_| license != license_id(1));
@@ -279,21 +298,67 @@ pub(crate) fn set_units(plan: u8, units: UnitTerms) -> Command {
     Command::SetPlanUnits(Box::new(SetPlanUnits { plan, units }))
 }
 
-fn set_rules(dice: &mut Dice<'_>, license: LicenseId) -> Command {
+fn set_rules(dice: &mut Dice<'_>, license: LicenseId, is_newest: bool) -> Command {
+    let (combine, has_units) = (is_newest && !dice.one_in(4), license != license_id(1));
     // Often the rules stay and get one more, so that sessions are still counted under them.
     let kept = dice.ledger.rules(license).filter(|_| dice.one_in(2));
-    let mut rules = kept.map_or_else(Vec::new, |row| row.rules.rules.iter().take(4).cloned().collect());
+    let mut rules = kept.map_or_else(Vec::new, |row| row.rules.rules.iter().take(5).cloned().collect());
+    if combine && kept.is_none() {
+        rules = overlapping(&if has_units {
+            Counter::Unit(unit(dice))
+        } else {
+            Counter::Seats
+        });
+    }
     let count = if kept.is_some() { 1 } else { dice.byte(5) };
-    rules.extend((0..count).map(|_| rule(dice, license != license_id(1))));
-    Command::SetRules {
+    rules.extend((0..count).map(|_| rule(dice, has_units)));
+    if is_newest && has_units && kept.is_none() && dice.one_in(3) {
+        rules.push(Rule {
+            effect: Effect::Maximum(2),
+            counter: Counter::named("solver"),
+            subjects: None,
+        });
+    }
+    let rules = Arc::new(Rules {
+        patience: Span::from_secs(dice.below(6).saturating_sub(2).into()),
+        groups: groups(),
+        rules,
+    });
+    put_rules(license, rules, is_newest.then_some(combine))
+}
+
+/// The command of cluster version 4 if `combine` is given.
+pub(crate) fn put_rules(license: LicenseId, rules: Arc<Rules>, combine: Option<bool>) -> Command {
+    let Some(combine) = combine else {
+        return Command::SetRules {
+            license,
+            if_version: None,
+            rules,
+        };
+    };
+    Command::PutRules(Box::new(PutRules {
         license,
         if_version: None,
-        rules: Arc::new(Rules {
-            patience: Span::from_secs(dice.below(6).saturating_sub(2).into()),
-            groups: groups(),
-            rules,
-        }),
-    }
+        rules,
+        combine,
+        shows_names: false,
+        changes: RuleChanges::default(),
+    }))
+}
+
+/// Two reservations and a maximum that many requests meet together.
+pub(crate) fn overlapping(counter: &Counter) -> Vec<Rule> {
+    let more = u32::from(*counter != Counter::Seats);
+    let rule = |effect, subject| Rule {
+        effect,
+        counter: counter.clone(),
+        subjects: Some(vec![subject]),
+    };
+    vec![
+        rule(Effect::Reserve(1), Subject::User("user1@*".into())),
+        rule(Effect::Reserve(1 + more), Subject::Project("project*".into())),
+        rule(Effect::Maximum(2 + 4 * more), Subject::Host("host*".into())),
+    ]
 }
 
 pub(crate) fn groups() -> Vec<Group> {

@@ -78,7 +78,7 @@ impl Counted {
     fn plural(&self) -> &str {
         match self {
             Self(kind, Counter::Seats) => kind.seats(),
-            Self(_, Counter::Unit(unit)) => unit,
+            Self(_, Counter::Unit(unit) | Counter::Limit(unit)) => unit,
         }
     }
 
@@ -86,7 +86,7 @@ impl Counted {
         match &self.1 {
             Counter::Seats if number == 1 => format!("1 {}", self.plural().trim_end_matches('s')),
             Counter::Seats => format!("{} {}", grouped(number), self.plural()),
-            Counter::Unit(unit) => units(number, unit),
+            Counter::Unit(unit) | Counter::Limit(unit) => units(number, unit),
         }
     }
 
@@ -204,10 +204,19 @@ impl Count {
             (counted @ Counted(_, Counter::Seats), Some(_)) => counted.amount(seats.into()),
             (counted, Some(amount)) => counted.amount(amount.into()),
         };
-        let all: Vec<_> = Self::all(ledger, license).into_iter().map(text).collect();
+        let mut all: Vec<_> = Self::all(ledger, license).into_iter().map(text).collect();
+        if all.len() > INCLUDED_MAX {
+            // The seats are last.
+            all.rotate_right(1);
+            let more = format!("and {} more units", all.drain(3..).count());
+            all.push(more);
+        }
         all.join(", ")
     }
 }
+
+/// A longer list of what a license includes is shortened.
+const INCLUDED_MAX: usize = 6;
 
 /// Compares the used shares of two limits. No limit is the least scarce.
 fn scarcer_first(one: (u64, Option<u64>), other: (u64, Option<u64>)) -> Ordering {

@@ -11,6 +11,7 @@ use licensing::seat::{Assignment, Session};
 use licensing::sharing::{Holding, LicenseRules, Rules, Subject, Ticket};
 use usher_api::Api;
 use usher_api::http::page::ROWS_PER_LOCK;
+use usher_api::http::text::accent_forms;
 use usher_node::personal::Whose;
 
 use crate::records::Records;
@@ -167,5 +168,5 @@ pub(crate) fn team_of(ledger: &Ledger, license: LicenseId) -> Option<CustomerId>
 }
 
 pub(crate) fn is_named(whose: &Whose, subject: &Subject, team: Option<CustomerId>) -> bool {
-    matches!(subject, Subject::User(address) if whose.is_person(address, team))
+    matches!(subject, Subject::User(address) if accent_forms(address).iter().any(|form| whose.is_person(form, team)))
 }

@@ -13,6 +13,7 @@ use usher_api::http::seat_text::KeyText;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::license_status::Status;
 use usher_licenses::licenses::view::reason;
+use usher_licenses::sharing::status::PresentUse;
 use utoipa::ToSchema;
 
 use crate::acquire::license_of;
@@ -25,6 +26,9 @@ use usher_notices::mail::portal_url;
 pub(crate) struct KeyCheck {
     /// The license key.
     license_key: KeyText,
+    /// Also report how much of the license is used now.
+    #[serde(default)]
+    with_use: bool,
 }
 
 /// What the holder of a key may know about its license. It is not signed, and grants nothing.
@@ -44,6 +48,9 @@ pub(crate) struct KeyStatus {
     updates_until: Option<Timestamp>,
     /// The page where the license can be renewed.
     renewal_url: Option<String>,
+    /// Only with `with_use`, and never for a trial.
+    #[serde(rename = "use", skip_serializing_if = "Option::is_none")]
+    present_use: Option<PresentUse>,
 }
 
 /// Check a license key, for diagnosis. No seat is taken and nothing is recorded.
@@ -59,6 +66,15 @@ pub(crate) async fn check_license_key(
 ) -> Result<Answer<KeyStatus>, ApiError> {
     let id = license_of(&api, source, &request.value.license_key.0).await?;
     api.cluster().barrier().await?;
+    let with_use = request.value.with_use;
+    let _work = if with_use {
+        Some(
+            api.begin_read(id, api.cluster().ledger(|ledger| PresentUse::work(ledger, id)))
+                .await,
+        )
+    } else {
+        None
+    };
     let status = |ledger: &Ledger| {
         let license = ledger.license(id)?;
         let product = ledger.product(ledger.plan(license.plan)?.product)?;
@@ -74,6 +90,9 @@ pub(crate) async fn check_license_key(
             expires_at: license.expires_at.map(Timestamp),
             updates_until: ledger.dates(id).updates_until.map(Timestamp),
             renewal_url: product.renewal_url.as_deref().map(str::to_owned).or_else(portal),
+            present_use: with_use
+                .then(|| PresentUse::of(ledger, id, status == Status::Active))
+                .flatten(),
         })
     };
     api.cluster()

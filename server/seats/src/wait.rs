@@ -6,11 +6,12 @@ use axum::extract::State;
 use axum::{Extension, Json as Answer};
 use licensing::actor::Actor;
 use licensing::command::{Command, Proposal};
-use licensing::id::SessionHash;
+use licensing::id::{SessionHash, TicketNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};
 use licensing::sharing::{QueuePosition, Turn};
 use licensing::time::Span;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep_until};
 use usher_api::Api;
@@ -98,6 +99,40 @@ struct Seen {
     margin: Span,
 }
 
+/// Passes a ticket over if its poll is dropped, because its connection has ended. A client that still waits then repeats
+/// its acquire, and has kept its place.
+struct Absence<'a> {
+    api: &'a Api,
+    ticket: Option<TicketNo>,
+}
+
+impl Drop for Absence<'_> {
+    fn drop(&mut self) {
+        let (Some(ticket), Ok(runtime)) = (self.ticket, tokio::runtime::Handle::try_current()) else {
+            return;
+        };
+        let api = self.api.clone();
+        runtime.spawn(async move {
+            if api
+                .cluster()
+                .ledger(|ledger| ledger.supports(Feature::JobQueue) && ledger.ticket(ticket).is_some())
+            {
+                // If this fails, the ticket misses one turn.
+                let _ = api.propose(by_client(&api, Command::PassOverTicket { ticket })).await;
+            }
+        });
+    }
+}
+
+fn by_client(api: &Api, command: Command) -> Proposal {
+    Proposal {
+        actor: Actor::Client,
+        request: None,
+        not_after: Some(api.valid_until()),
+        command,
+    }
+}
+
 impl Seen {
     fn of(api: &Api, hash: &SessionHash) -> Result<Self, ApiError> {
         let look = |ledger: &Ledger| {
@@ -154,9 +189,13 @@ pub(crate) async fn wait_for_turn(
         }));
     };
     let longest = Duration::from_secs(seconds).min(Duration::from_millis(seen.keep_in.ms()).max(HOLD_MIN));
-    hold(&api, &hash, seen.place, position, Instant::now() + longest)
-        .await
-        .map(|place| Answer(place.into()))
+    let mut absence = Absence {
+        api: &api,
+        ticket: Some(seen.place.ticket),
+    };
+    let place = hold(&api, &hash, seen.place, position, Instant::now() + longest).await;
+    absence.ticket = None;
+    Ok(Answer(place?.into()))
 }
 
 /// Finds a ticket, and writes to the log that its client still waits if that is due.
@@ -167,15 +206,8 @@ async fn keep(api: &Api, hash: &SessionHash) -> Result<Seen, ApiError> {
     if seen.keep_in > Span::default() {
         return Ok(seen);
     }
-    let proposal = Proposal {
-        actor: Actor::Client,
-        request: None,
-        not_after: Some(api.valid_until()),
-        command: Command::KeepTicket {
-            ticket: seen.place.ticket,
-        },
-    };
-    let applied = api.propose(proposal).await?;
+    let ticket = seen.place.ticket;
+    let applied = api.propose(by_client(api, Command::KeepTicket { ticket })).await?;
     if let Outcome::Rejected(rejection) = applied.outcome {
         return Err(rejection.into());
     }

@@ -1,8 +1,10 @@
 //! Signs a grant.
 
 use anyhow::{Context, Result, ensure};
+use licensing::sharing::UnitTerms;
 use licensing::site::GrantedLicense;
 use licensing::time::{At, Span};
+use licensing::version::Feature;
 use trust::{GRANT_LICENSES_MAX, GrantClaims, IssuerClaims, SigningKey, issue_grant};
 use usher_node::signer::{point, seconds};
 
@@ -55,6 +57,11 @@ impl Issuer<'_> {
             granted.settings = granted.settings.up_to(request.version());
             let license = &mut granted.terms;
             let name = format!("{}:{}", license.product.code, license.plan.code);
+            ensure!(
+                request.version() >= Feature::ManyUnits.since()
+                    || !granted.settings.units.as_ref().is_some_and(UnitTerms::are_many),
+                "{name} has more units or other names than this site can count; upgrade the site to release 0.4.0 first"
+            );
             license.ends_at = license.ends_at.min(until);
             ensure!(
                 seconds(license.ends_at) > seconds(now),

@@ -7,6 +7,7 @@ use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
 
 use super::Which;
+use super::rules_import::Import;
 use super::rules_view::{rules_text, test_text, warning};
 use crate::cli::failure::Failure;
 use crate::cli::output::{Output, remark};
@@ -24,7 +25,7 @@ Examples:
   usher license rules test lic_… --use cores=32 --system-user ann
   usher license rules list lic_…
 
-For each unit and kind of effect, the first matching rule decides. Changes apply to new requests.")]
+For each unit and kind of effect, the first matching rule decides, unless the rules combine. Changes apply to new requests.")]
 pub(super) struct Rules {
     #[command(subcommand)]
     verb: Verb,
@@ -90,6 +91,22 @@ Example:
         #[arg(value_parser = parse::seconds)]
         time: u64,
     },
+    /// Apply every matching maximum and reservation, or only the first of each
+    #[command(after_help = "\
+Example:
+  usher license rules combine lic_… true")]
+    Combine(Switch),
+    /// Let a holder of the key see who uses the license, with `usher license status`
+    #[command(after_help = "\
+Example:
+  usher license rules show-names lic_… true")]
+    ShowNames(Switch),
+    /// Show the rules for an options file of FlexNet or RLM, and apply them with --yes
+    #[command(after_help = "\
+Examples:
+  usher license rules import lic_… vendor.opt
+  usher license rules import lic_… vendor.opt --yes")]
+    Import(Import),
     /// Replace all rules and groups with those in a JSON file
     #[command(after_help = "\
 Example:
@@ -190,6 +207,16 @@ impl Members {
 }
 
 #[derive(Debug, Args)]
+struct Switch {
+    #[command(flatten)]
+    which: Which,
+
+    /// Whether it is on
+    #[arg(value_name = "BOOL", action = clap::ArgAction::Set)]
+    is_on: bool,
+}
+
+#[derive(Debug, Args)]
 struct Add {
     #[command(flatten)]
     which: Which,
@@ -201,7 +228,7 @@ struct Add {
     #[arg(value_name = "N", allow_negative_numbers = true)]
     number: Option<i64>,
 
-    /// Apply it to the requests that use this unit [default: seats, which all requests use]
+    /// Apply it to the requests that use this unit or counted feature [default: seats, which all requests use]
     #[arg(long)]
     unit: Option<String>,
 
@@ -285,6 +312,9 @@ impl Rules {
             | Verb::Group(Group { which, .. })
             | Verb::Patience { which, .. }
             | Verb::Set { which, .. }
+            | Verb::Combine(Switch { which, .. })
+            | Verb::ShowNames(Switch { which, .. })
+            | Verb::Import(Import { which, .. })
             | Verb::Test(Test { which, .. }) => which,
         }
     }
@@ -296,6 +326,9 @@ impl Rules {
         match self.verb {
             Verb::List(_) => return show(output, &rules),
             Verb::Test(test) => return test.run(client, output, &rules).await,
+            Verb::Import(import) => return import.run(client, output, &rules).await,
+            Verb::Combine(switch) => rules["combine"] = switch.is_on.into(),
+            Verb::ShowNames(switch) => rules["show_names"] = switch.is_on.into(),
             Verb::Add(add) => add.apply(list(&mut rules, "rules")?)?,
             Verb::Remove { rule, .. } => drop(take(list(&mut rules, "rules")?, rule)?),
             Verb::Move { rule, to, .. } => {
@@ -308,8 +341,7 @@ impl Rules {
             Verb::Set { file, .. } => {
                 let text = pasted::read_file(&file).context("--file")?;
                 rules = serde_json::from_str(&pasted::document(&text)).context(
-                    "--file: it is not valid JSON. For an options file of FlexNet or RLM, see \"Translate an options \
-                     file\" in the manual's page Rules",
+                    "--file: it is not valid JSON. For an options file of FlexNet or RLM, use `usher license rules import`",
                 )?;
             }
         }
@@ -317,6 +349,7 @@ impl Rules {
             .as_object_mut()
             .context("--file: expected an object with the member `rules`")?;
         members.remove("version");
+        members.remove("warnings");
         members.insert("if_version".to_owned(), version);
         show(output, &client.call(Call::put(&path, &rules)).await?)
     }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::units::items;
+use super::units_view::items;
 use crate::cli::output::{Cell, Page, Style};
 use crate::cli::resource::{cell, joined, span, text};
 use crate::cli::unit_flags::counts;
@@ -81,11 +81,19 @@ pub(super) fn rules_text(page: Page, answer: &Value) -> String {
     let groups: Vec<_> = items(answer, "groups").map(group).collect();
     let mut parts = vec![page.table(&["RULE", "EFFECT", "UNIT", "MATCHES"], &rules)];
     parts.extend((!groups.is_empty()).then(|| page.table(&["GROUP", "MEMBERS"], &groups)));
-    parts.push(page.details(&[("patience", span(answer, "/patience_seconds"))]));
+    let switches = [("combine", "combine"), ("show_names", "show names")].into_iter();
+    let switches = switches
+        .filter(|(member, _)| answer[member] == true)
+        .map(|(_, name)| (name, Cell::new("yes")));
+    let details: Vec<_> = [("patience", span(answer, "/patience_seconds"))]
+        .into_iter()
+        .chain(switches)
+        .collect();
+    parts.push(page.details(&details));
     parts.join("\n")
 }
 
-/// A warning about the rules that refuse or limit more requests than they name.
+/// A warning about the rules that refuse or limit more requests than they name, or match nobody.
 pub(super) fn warning(answer: &Value) -> Option<String> {
     let line = |(list, lacked): &(&str, &str)| {
         let rules = (1_u32..)
@@ -99,7 +107,8 @@ pub(super) fn warning(answer: &Value) -> Option<String> {
         };
         Some(format!("{subject} every request without {lacked}."))
     };
-    let lines: Vec<_> = LACKED.iter().filter_map(line).collect();
+    let of_values = items(answer, "warnings").map(|warning| text(warning, "/problem") + ".");
+    let lines: Vec<_> = LACKED.iter().filter_map(line).chain(of_values).collect();
     (!lines.is_empty()).then(|| lines.join("\n"))
 }
 

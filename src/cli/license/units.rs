@@ -1,14 +1,16 @@
 //! The units and the queue of a license, and the free count for job schedulers.
 
+use std::path::PathBuf;
+
 use clap::Subcommand;
 use serde_json::{Value, json};
 
-use super::{Which, time_zone};
+use super::units_view::{queue_tables, units_table};
+use super::{Which, status, time_zone};
 use crate::cli::failure::Failure;
-use crate::cli::output::{Cell, Output, Page, remark};
-use crate::cli::resource::{cell, minute, number, text};
-use crate::cli::seat_kind::seats_text;
-use crate::cli::unit_flags::{self, by_name, counts};
+use crate::cli::output::{Output, remark};
+use crate::cli::resource::{set, text};
+use crate::cli::unit_flags::{self, by_name};
 use crate::cli::{Answered, parse};
 use crate::client::{Call, Client};
 
@@ -66,6 +68,33 @@ Example:
         #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u8).range(1..=200))]
         limit: u8,
     },
+    /// End a ticket; a client that still waits joins at the end of the queue
+    #[command(after_help = "\
+Example:
+  usher license end-ticket lic_… 1042")]
+    EndTicket {
+        #[command(flatten)]
+        which: Which,
+
+        /// The ticket's number, as `usher license queue` shows it
+        ticket: u64,
+    },
+    /// Show what is in use and how many wait, with only the license key
+    #[command(after_help = "\
+Examples:
+  USHER_LICENSE_KEY=STUDIO-… usher license status
+  usher license status --license-key-file /etc/studio/key
+
+It shows who uses the license only after `usher license rules show-names LICENSE true`.")]
+    Status {
+        /// The license key
+        #[arg(long, value_name = "KEY", env = "USHER_LICENSE_KEY", hide_env_values = true)]
+        license_key: Option<String>,
+
+        /// A file that contains the license key
+        #[arg(long, value_name = "FILE", env = "USHER_LICENSE_KEY_FILE", value_parser = parse::path())]
+        license_key_file: Option<PathBuf>,
+    },
     /// Print how much of a unit is free, as one integer for a job scheduler
     #[command(after_help = "\
 Example:
@@ -75,6 +104,14 @@ The token is the one that `usher license free-token` prints. It also selects the
     Free {
         /// A unit, a counted feature, or `seats`
         unit: String,
+
+        /// Count what is unused of this group's reservations as free
+        #[arg(long, value_name = "NAME")]
+        group: Option<String>,
+
+        /// Print all that the license has instead, with its additions
+        #[arg(long, conflicts_with = "group")]
+        total: bool,
     },
     /// Print the token for `usher license free`; it can do nothing else, and ends with the license's key
     #[command(after_help = "\
@@ -97,8 +134,9 @@ impl Verb {
             | Self::AddUnits { which, .. }
             | Self::EndAddition { which, .. }
             | Self::Queue { which, .. }
+            | Self::EndTicket { which, .. }
             | Self::FreeToken(which) => Some(which),
-            Self::Free { .. } => None,
+            Self::Free { .. } | Self::Status { .. } => None,
         }
     }
 
@@ -123,52 +161,24 @@ impl Verb {
                 client.call(Call::post(&which.path("end-addition"), &body)).await?
             }
             Self::Queue { which, limit } => return queue(client, output, &which, limit).await,
-            Self::Free { unit } => return free(client, output, &unit).await,
+            Self::EndTicket { which, ticket } => {
+                let body = json!({"id": ticket.to_string()});
+                let queue = client.call(Call::post(&which.path("end-ticket"), &body)).await?;
+                return Ok(output.answer(&queue, |page| queue_tables(*page, &queue))?);
+            }
+            Self::Status {
+                license_key,
+                license_key_file,
+            } => {
+                return status::show(client, output, license_key, license_key_file).await;
+            }
+            Self::Free { unit, group, total } => return free(client, output, &unit, group, total).await,
             Self::FreeToken(which) => {
                 let answer = client.call(Call::post(&which.path("free-token"), &json!({}))).await?;
                 return Ok(output.answer(&answer, |_| text(&answer, "/token") + "\n")?);
             }
         };
         Ok(output.answer(&units, |page| units_table(*page, &units))?)
-    }
-}
-
-pub(super) fn items<'a>(answer: &'a Value, member: &str) -> impl Iterator<Item = &'a Value> {
-    answer[member].as_array().into_iter().flatten()
-}
-
-fn units_table(page: Page, answer: &Value) -> String {
-    let row = |unit: &Value| {
-        let is_unlimited = unit["unit"] == "seats" && seats_text(unit, "/amount") == "unlimited";
-        let limited = |member| {
-            if is_unlimited {
-                Cell::number("unlimited")
-            } else {
-                number(unit, member)
-            }
-        };
-        let counts = ["/in_use", "/reserved", "/set_aside"].map(|member| number(unit, member));
-        [cell(unit, "/unit"), limited("/amount")]
-            .into_iter()
-            .chain(counts)
-            .chain([limited("/free")])
-            .collect()
-    };
-    let rows: Vec<_> = items(answer, "units").map(row).collect();
-    let table = page.table(&["UNIT", "AMOUNT", "IN USE", "RESERVED", "SET ASIDE", "FREE"], &rows);
-    let additions = items(answer, "units").flat_map(|unit| {
-        items(unit, "additions").map(|it| {
-            vec![
-                cell(it, "/id"),
-                cell(unit, "/unit"),
-                number(it, "/count"),
-                minute(it, "/until"),
-            ]
-        })
-    });
-    match additions.collect::<Vec<_>>().as_slice() {
-        [] => table,
-        additions => table + "\n" + &page.table(&["ADDITION", "UNIT", "COUNT", "UNTIL"], additions),
     }
 }
 
@@ -185,76 +195,20 @@ async fn queue(client: &Client, output: Output, which: &Which, limit: u8) -> Ans
     Ok(())
 }
 
-fn queue_tables(page: Page, queue: &Value) -> String {
-    let who = |item: &Value| {
-        let user = if item["user"].is_null() {
-            "/system_user"
-        } else {
-            "/user"
-        };
-        [
-            cell(item, user),
-            cell(item, "/hostname"),
-            cell(item, "/project"),
-            counts(&item["units"]),
-            minute(item, "/since"),
-        ]
-    };
-    let ticket = |item: &Value| {
-        let waits_for = match item["waits_for"]["rule"].as_u64() {
-            Some(rule) => Cell::new(format!("{} under rule {rule}", text(item, "/waits_for/unit"))),
-            None => cell(item, "/waits_for/unit"),
-        };
-        let rest = [number(item, "/priority"), cell(item, "/state"), waits_for];
-        [number(item, "/position")]
-            .into_iter()
-            .chain(who(item))
-            .chain(rest)
-            .collect()
-    };
-    let holder = |item: &Value| {
-        [cell(item, "/session")]
-            .into_iter()
-            .chain(who(item))
-            .chain([cell(item, "/kind")])
-            .collect()
-    };
-    let tickets: Vec<_> = items(queue, "tickets").map(ticket).collect();
-    let table = page.table(
-        &[
-            "POSITION",
-            "USER",
-            "HOST",
-            "PROJECT",
-            "UNITS",
-            "SINCE",
-            "PRIORITY",
-            "STATE",
-            "WAITS FOR",
-        ],
-        &tickets,
-    );
-    match items(queue, "holders").map(holder).collect::<Vec<_>>().as_slice() {
-        [] => table,
-        holders => {
-            table
-                + "\n"
-                + &page.table(
-                    &["HELD BY", "USER", "HOST", "PROJECT", "UNITS", "SINCE", "KIND"],
-                    holders,
-                )
-        }
-    }
-}
-
-async fn free(client: &Client, output: Output, unit: &str) -> Answered {
+async fn free(client: &Client, output: Output, unit: &str, group: Option<String>, total: bool) -> Answered {
     let Some(token) = client.token().filter(|token| token.starts_with("free_")) else {
         let problem = "this command needs the token that `usher license free-token LICENSE` prints; give it with \
                        --token-file or USHER_TOKEN. With an API token, use `usher license units LICENSE`";
         return Err(Failure::Usage(problem.to_owned()));
     };
-    let answer = client
-        .call(Call::post("/licenses/free", &json!({"token": token, "unit": unit})).reading())
-        .await?;
-    Ok(output.answer(&answer, |_| text(&answer, "/free") + "\n")?)
+    let mut body = json!({"token": token, "unit": unit});
+    set(&mut body, "group", group);
+    let answer = client.call(Call::post("/licenses/free", &body).reading()).await?;
+    let count = text(&answer, if total { "/amount" } else { "/free" });
+    if count.is_empty() {
+        return Err(Failure::Usage(
+            "--total needs a server of release 0.4.0 or later".to_owned(),
+        ));
+    }
+    Ok(output.answer(&answer, |_| count + "\n")?)
 }

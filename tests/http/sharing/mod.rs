@@ -1,5 +1,6 @@
 //! Licenses with units, a queue and rules.
 
+mod large;
 mod queue;
 mod rules;
 mod units;

@@ -1577,6 +1577,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/licenses/{id}/end-ticket": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** End a ticket. A client that still waits joins at the end of the queue. */
+        post: operations["end_ticket"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/licenses/{id}/extend": {
         parameters: {
             query?: never;
@@ -1813,6 +1830,23 @@ export interface paths {
         put?: never;
         /** Show which rules a request would meet. Nothing is changed. */
         post: operations["test_rules"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/licenses/{id}/rules/translate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Translate an options file of FlexNet or RLM into rules. Nothing is changed. */
+        post: operations["translate_options"];
         delete?: never;
         options?: never;
         head?: never;
@@ -4625,13 +4659,19 @@ export interface components {
         Free: {
             /**
              * Format: int32
-             * @description What a request without a reservation can get now; 0 while the license cannot be used.
+             * @description All that the license has now, with its additions.
+             */
+            amount: number;
+            /**
+             * Format: int32
+             * @description What a request without a reservation, or one of the group, can get now; 0 while the license cannot be used.
              */
             free: number;
             unit: string;
         };
         /** @description What to count. */
         FreeRequest: {
+            group?: components["schemas"]["RuleValue"] | null;
             /** @description The license's token, `free_…`. */
             token: components["schemas"]["Handle"];
             /** @description A unit, a counted feature, or `seats`. */
@@ -4639,7 +4679,7 @@ export interface components {
         };
         /** @description A token that can only count what is free of one license. */
         FreeToken: {
-            /** @description It works until the license's key is replaced. */
+            /** @description It works as long as the license's present key. */
             token: string;
         };
         /** @description The dates of a license beside its start and end. Each is missing if it does not apply. */
@@ -5149,6 +5189,8 @@ export interface components {
         KeyCheck: {
             /** @description The license key. */
             license_key: components["schemas"]["LicenseKey"];
+            /** @description Also report how much of the license is used now. */
+            with_use?: boolean;
         };
         /** @description The mail for one key. */
         KeyMail: {
@@ -5198,6 +5240,7 @@ export interface components {
             /** @description Whether the key is that of a trial. */
             trial: boolean;
             updates_until?: components["schemas"]["Timestamp"] | null;
+            use?: components["schemas"]["PresentUse"] | null;
         };
         /**
          * @description The kind of caller.
@@ -5363,6 +5406,8 @@ export interface components {
         };
         /** @description The rules of a license. */
         LicenseRules: {
+            /** @description Whether every matching maximum applies, and every matching reservation can be used. Missing if not. */
+            combine?: boolean;
             groups: components["schemas"]["RuleGroup"][];
             /**
              * Format: int64
@@ -5370,11 +5415,15 @@ export interface components {
              */
             patience_seconds: number;
             rules: components["schemas"]["Rule"][];
+            /** @description Whether a holder of the key sees who uses the license. Missing if not. */
+            show_names?: boolean;
             /**
              * Format: int32
              * @description 0 until they are first set; increases with every change. Also sent as `ETag`.
              */
             version: number;
+            /** @description The values that probably match nobody. Missing if there are none. */
+            warnings?: components["schemas"]["RuleWarning"][];
         };
         /**
          * @description The sort fields for licenses.
@@ -5482,6 +5531,20 @@ export interface components {
             /** @description What needs an operator's attention now. */
             warnings: string[];
         };
+        /** @description A note about a line of an options file. */
+        LineNote: {
+            /** @description Its number, from 1. */
+            line: number;
+            reason: string;
+            result: components["schemas"]["LineResult"];
+            /** @description Its first 80 characters. */
+            text: string;
+        };
+        /**
+         * @description What became of a line.
+         * @enum {string}
+         */
+        LineResult: "left_out" | "differs" | "not_needed";
         /** @description A customer on the page of a link. */
         LinkCustomer: {
             created_at: components["schemas"]["Timestamp"];
@@ -6216,6 +6279,11 @@ export interface components {
         };
         /** @description New rules. They replace the old ones. */
         NewRules: {
+            /**
+             * @description Apply every matching maximum, let a request use every matching reservation, and let a host name without a dot match
+             *     in any domain. Default: as before, at first `false`.
+             */
+            combine?: boolean;
             groups?: components["schemas"]["RuleGroup"][];
             /**
              * Format: int32
@@ -6228,6 +6296,10 @@ export interface components {
              */
             patience_seconds?: number | null;
             rules: components["schemas"]["Rule"][];
+            /** @description Let a holder of the key see who uses the license. Default: as before, at first `false`. */
+            show_names?: boolean;
+            /** @description Ignored, so that rules can be sent back as they were read. */
+            warnings?: components["schemas"]["RuleWarning"][];
         };
         /** @description A request for a link that signs in. */
         NewSignInLink: {
@@ -6531,6 +6603,11 @@ export interface components {
              * @description Their bought seats.
              */
             seats: number;
+        };
+        /** @description An options file of FlexNet or RLM. */
+        OptionsFile: {
+            /** @description Its text, at most 512 KiB. */
+            file: string;
         };
         /**
          * @description The sort direction.
@@ -8002,6 +8079,42 @@ export interface components {
             /** Format: int32 */
             in_use: number;
         };
+        /** @description The seats or a unit of a license. */
+        PresentLevel: {
+            /** Format: int32 */
+            amount: number;
+            /**
+             * Format: int32
+             * @description What a request without a reservation can get.
+             */
+            free: number;
+            /** Format: int32 */
+            in_use: number;
+            /**
+             * Format: int32
+             * @description The unused part of reservations.
+             */
+            reserved: number;
+            /**
+             * Format: int32
+             * @description What is set aside or saved for the queue.
+             */
+            set_aside: number;
+            /** @description The unit's name, or `seats`. */
+            unit: string;
+        };
+        /** @description How much of a license is used now. */
+        PresentUse: {
+            /** @description Up to 1,000 of its sessions; `null` unless it is active and its rules have `show_names`. */
+            holders?: components["schemas"]["QueueHolder"][] | null;
+            /** @description Its seats first, then its units by name. */
+            units: components["schemas"]["PresentLevel"][];
+            /**
+             * Format: int32
+             * @description The number of tickets.
+             */
+            waiting: number;
+        };
         /** @description A key that was replaced and still works. */
         PreviousKey: {
             /** @description Its last characters. */
@@ -8253,6 +8366,8 @@ export interface components {
         };
         /** @description A request that waits. */
         QueuedTicket: components["schemas"]["Asker"] & {
+            /** @description Its number, with which it can be ended. */
+            id: string;
             /**
              * Format: int32
              * @description Its position, from 1.
@@ -8565,7 +8680,7 @@ export interface components {
             /** @description The ids of cluster keys that the vendor has withdrawn. */
             withdrawn?: string[];
         };
-        /** @description A rule. For each unit and kind of effect, the first matching rule decides. */
+        /** @description A rule. For each unit and kind of effect, the first matching rule decides, unless the rules `combine`. */
         Rule: {
             /**
              * Format: int32
@@ -8664,6 +8779,11 @@ export interface components {
         };
         /** @description A user, group, network, host or project, as rules match it. */
         RuleValue: string;
+        /** @description A value of a rule or a group that probably matches nobody. */
+        RuleWarning: {
+            field: string;
+            problem: string;
+        };
         /** @description What was sold, and what is at risk. */
         SalesFigures: {
             /** @description The time for which the figures hold. */
@@ -9441,6 +9561,15 @@ export interface components {
              */
             to?: number | null;
         };
+        /** @description The rules for an options file. Save them with `combine`. */
+        TranslatedRules: {
+            groups: components["schemas"]["RuleGroup"][];
+            /** @description The number of lines that no rule can express. */
+            left_out: number;
+            /** @description At most 500, those for lines that are left out first. */
+            notes: components["schemas"]["LineNote"][];
+            rules: components["schemas"]["Rule"][];
+        };
         /** @description A new end for one machine's trial. */
         TrialExtension: {
             activation: components["schemas"]["ActivationId"];
@@ -9560,7 +9689,7 @@ export interface components {
             /** @description The unit's name, or `seats`. */
             unit: string;
         };
-        /** @description The name of a unit or of a counted feature, such as `cores`. */
+        /** @description The name of a unit or of a counted feature, such as `cores`. Case is ignored. */
         UnitName: string;
         /** @description The unit of a refusal, or the seats, now. */
         UnitNow: {
@@ -9904,6 +10033,11 @@ export interface components {
         /** @description The addition to end. */
         WhichAddition: {
             /** @description Its id. */
+            id: components["schemas"]["Handle"];
+        };
+        /** @description The ticket to end. */
+        WhichTicket: {
+            /** @description Its id in the queue. */
             id: components["schemas"]["Handle"];
         };
         /** @description The effect of a number of additional seats. */
@@ -14354,6 +14488,48 @@ export interface operations {
             504: components["responses"]["OUTCOME_UNKNOWN"];
         };
     };
+    end_ticket: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["WhichTicket"];
+            };
+        };
+        responses: {
+            /** @description The queue. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Queue"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND-NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
     extend_license: {
         parameters: {
             query?: never;
@@ -14916,6 +15092,48 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["RuleTestResult"];
+                };
+            };
+            400: components["responses"]["INVALID_REQUEST"];
+            401: components["responses"]["UNAUTHENTICATED"];
+            403: components["responses"]["FORBIDDEN"];
+            404: components["responses"]["LICENSE_NOT_FOUND"];
+            408: components["responses"]["INVALID_REQUEST"];
+            409: components["responses"]["CONFLICT-REQUEST_ID_REUSED-REQUEST_TOO_LATE"];
+            413: components["responses"]["INVALID_REQUEST"];
+            415: components["responses"]["INVALID_REQUEST"];
+            429: components["responses"]["RATE_LIMITED"];
+            500: components["responses"]["INTERNAL"];
+            503: components["responses"]["NO_LEADER-OVERLOADED-MEMORY_FULL-NODE_SEALED"];
+            504: components["responses"]["OUTCOME_UNKNOWN"];
+        };
+    };
+    translate_options: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Makes the call idempotent: repeating it with the same key and body changes nothing and returns the same result. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description The license's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OptionsFile"];
+            };
+        };
+        responses: {
+            /** @description The rules, and notes about single lines. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TranslatedRules"];
                 };
             };
             400: components["responses"]["INVALID_REQUEST"];

@@ -13,11 +13,14 @@ function countedText([name, value]: [string, Counted]): string {
   return `${countedText([name, value.amount])}${value.counting === 'largest' ? ' (largest use)' : ''}`;
 }
 
+/** A longer list is shortened. */
+const LISTED_MAX = 16;
+
 /** Counts, a plan's units or its counted features, such as "16 cores, 25 credits"; empty if there are none. */
-export const countsText = (counts: { [name: string]: Counted } | null | undefined) =>
-  Object.entries(counts ?? {})
-    .map(countedText)
-    .join(', ');
+export function countsText(counts: { [name: string]: Counted } | null | undefined): string {
+  const texts = Object.entries(counts ?? {}).map(countedText);
+  return (texts.length > LISTED_MAX ? [...texts.slice(0, 5), `and ${texts.length - 5} more`] : texts).join(', ');
+}
 
 /** What `parseCounts` reads. */
 export const countsInput = (counts: Counts) =>
@@ -29,7 +32,7 @@ export const countsInput = (counts: Counts) =>
 export function parseCounts(text: string): Counts | null {
   const parts = text.split(',').filter((part) => part.trim());
   const pairs = parts.flatMap((part) => {
-    const [, name, count] = /^\s*([a-z][\w-]*)\s*=\s*(\d{1,10})\s*$/i.exec(part) ?? [];
+    const [, name, count] = /^\s*([a-z0-9][\w./+-]*)\s*=\s*(\d{1,10})\s*$/i.exec(part) ?? [];
     return name ? [[name.toLowerCase(), Number(count)] as const] : [];
   });
   const counts = Object.fromEntries(pairs);

@@ -21,13 +21,14 @@ import { type LiveRows, useRow, useRowIds } from './liveRows';
 export const hostName = ({ client, holder }: Session) => client?.hostname || unnamedComputer(holder);
 
 function Host({ session }: { session: Session }) {
+  const user = session.user?.email ?? session.user?.subject ?? session.system_user;
   return (
     <div>
       <span className="id quiet-copy" title={session.session}>
         <b>{hostName(session)}</b>
         <CopyIcon value={session.session} what="session id" />
       </span>
-      {session.user && <div className="dim small">{session.user.email ?? session.user.subject}</div>}
+      {user && <div className="dim small">{user}</div>}
       {(session.units || session.project) && (
         <div className="dim small">
           {[countsText(session.units), session.project && `project ${session.project}`].filter(Boolean).join(' · ')}

@@ -1,11 +1,16 @@
 // Who waits for a license, for how long, and for whom.
 import { Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { api } from '../api/client';
 import type { License } from '../api/queries';
 import { type Holder, sharing, type Ticket } from '../api/sharing';
+import { useSave } from '../api/useSave';
+import { usePermissions } from '../auth/login';
 import { countsText } from '../format/units';
+import { ErrorMessage } from '../ui/ErrorMessage';
 import { Panel } from '../ui/PageLayout';
 import { QueryResult } from '../ui/QueryResult';
+import { RowButton } from '../ui/RowButton';
 import { Status } from '../ui/Status';
 import { type Column, Table } from '../ui/Table';
 import { RelativeTime } from '../ui/Time';
@@ -50,6 +55,21 @@ const HOLDERS: Column<Holder & { place: number }>[] = [
 
 export function Queue({ license }: { license: License }) {
   const query = useQuery(sharing.queue(license.id));
+  const end = useSave({
+    send: (id: string, header) =>
+      api.POST('/api/v1/licenses/{id}/end-ticket', { params: { path: { id: license.id }, header }, body: { id } }),
+    successMessage: () => 'The ticket has ended. If its job still waits, it joins at the end.',
+  });
+  const ending: Column<Ticket> = {
+    label: '',
+    align: 'right',
+    cell: ({ id, position }) => (
+      <RowButton of={`ticket ${position}`} onClick={() => end.mutate(id)}>
+        End
+      </RowButton>
+    ),
+  };
+  const columns = usePermissions().support ? [...TICKETS, ending] : TICKETS;
   const holders = query.data?.holders.map((holder, place) => ({ ...holder, place })) ?? [];
   return (
     <>
@@ -57,7 +77,8 @@ export function Queue({ license }: { license: License }) {
         <QueryResult query={query}>
           {({ tickets, total }) => (
             <>
-              <Table label="Queue" rows={tickets} columns={TICKETS} id={({ position }) => position} />
+              <Table label="Queue" rows={tickets} columns={columns} id={({ position }) => position} />
+              {end.error && <ErrorMessage error={end.error} />}
               {total > tickets.length && (
                 <Text className="inside" size="xs" c="dimmed">
                   {(total - tickets.length).toLocaleString('en')} more are waiting.

@@ -1,8 +1,9 @@
 // Adds or changes one rule.
 import { MultiSelect, NumberInput, Select, SimpleGrid, Text } from '@mantine/core';
 import { useForm } from '@mantine/form';
+import { useQuery } from '@tanstack/react-query';
 import type { License } from '../api/queries';
-import type { Rule, Rules } from '../api/sharing';
+import { type Rule, type Rules, sharing } from '../api/sharing';
 import { useDraft } from '../drafts';
 import { EFFECTS, effectText, PER } from '../format/rules';
 import { useFieldErrors } from '../forms/useFieldErrors';
@@ -46,6 +47,7 @@ export function RuleForm(props: { license: License; rules: Rules; place: number;
   const base = useOpenedRules(props.rules);
   const old = base.rules[place];
   const units = Object.keys(license.units ?? {});
+  const features = Object.keys(useQuery(sharing.units(license.id)).data?.counted_features ?? {});
   const form = useForm({
     initialValues: toValues(old ?? { effect: 'reserve', unit: units[0] }),
     validate: { number: (number, { effect }) => (NUMBERS[effect] && number === '' ? 'Enter a number.' : null) },
@@ -82,7 +84,14 @@ export function RuleForm(props: { license: License; rules: Rules; place: number;
       />
       <SimpleGrid cols={{ base: 1, xs: 3 }} spacing="sm">
         {label && <NumberInput label={label} allowDecimal={false} data-autofocus {...form.getInputProps('number')} />}
-        <Select label="Unit" allowDeselect={false} data={['seats', ...units]} {...form.getInputProps('unit')} />
+        <Select
+          label="Unit"
+          allowDeselect={false}
+          searchable={units.length + features.length > 16}
+          limit={100}
+          data={['seats', ...units, ...features]}
+          {...form.getInputProps('unit')}
+        />
         {effect === 'maximum_each' && (
           <Select
             label="For each"

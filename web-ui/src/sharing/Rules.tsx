@@ -15,12 +15,13 @@ import { RowButton } from '../ui/RowButton';
 import { type Column, Table } from '../ui/Table';
 import { useDialog } from '../ui/useDialog';
 import { RuleForm } from './RuleForm';
+import { RuleImport } from './RuleImport';
 import { RuleTest } from './RuleTest';
-import { GroupForm, PatienceForm } from './ruleSettings';
+import { GroupForm, SettingsForm } from './ruleSettings';
 import { useOpenedRules, useSaveRules } from './useSaveRules';
 
 type List = 'rule' | 'group';
-type Dialog = 'patience' | `${List}:${number | 'new'}` | `remove-${List}:${number}`;
+type Dialog = 'patience' | 'import-rules' | `${List}:${number | 'new'}` | `remove-${List}:${number}`;
 type Placed<Row> = Row & { place: number };
 
 const placed = <Row,>(rows: Row[]) => rows.map((row, place) => ({ ...row, place }));
@@ -51,7 +52,12 @@ export function Rules({ license }: { license: License }) {
   const query = useQuery(sharing.rules(license.id));
   const { open } = useDialog<Dialog>();
   const mayEdit = usePermissions().assign && license.status !== 'revoked';
-  const actions = { patience: 'Patience', 'group:new': 'Add a group', 'rule:new': 'Add a rule' };
+  const actions = {
+    'import-rules': 'Import',
+    patience: 'Settings',
+    'group:new': 'Add a group',
+    'rule:new': 'Add a rule',
+  };
   return (
     <Panel
       title="Rules"
@@ -132,9 +138,17 @@ function Lists({ license, rules, mayEdit }: { license: License; rules: Saved; ma
         />
       )}
       <div className="inside">
+        {rules.warnings?.map(({ field, problem }) => (
+          <Text key={field} size="sm" mb="xs">
+            {problem.replaceAll('`', '"')}.
+          </Text>
+        ))}
         {save.error && <ErrorMessage error={save.error} />}
         <Text size="xs" c="dimmed">
-          For each unit and kind of effect, the first matching rule decides. In the queue, smaller requests{' '}
+          {rules.combine || rules.version === 0
+            ? 'Every matching maximum and reservation applies. Of other rules, the first match decides.'
+            : 'For each unit and kind of effect, the first matching rule decides.'}{' '}
+          In the queue, smaller requests{' '}
           {rules.patience_seconds > 0
             ? `may pass for ${durationText(rules.patience_seconds)}`
             : 'do not pass the first'}
@@ -152,7 +166,8 @@ function Dialogs({ license, rules }: { license: License; rules: Saved }) {
   const { length } = kind?.endsWith('group') ? rules.groups : rules.rules;
   const place = which === 'new' ? length : Number(which);
   const props = { license: license.id, rules, onClose: close };
-  if (kind === 'patience') return <PatienceForm {...props} />;
+  if (kind === 'patience') return <SettingsForm {...props} />;
+  if (kind === 'import-rules') return <RuleImport {...props} />;
   // The address can name a row that is gone.
   if (which !== 'new' && !(Number.isInteger(place) && place >= 0 && place < length)) return null;
   if (kind === 'rule') return <RuleForm {...props} license={license} place={place} />;

@@ -15,6 +15,7 @@ import { QueryResult } from '../ui/QueryResult';
 import { RowButton } from '../ui/RowButton';
 import { useDialog } from '../ui/useDialog';
 import { AddUnitsForm, OwnUnitsForm, SchedulerToken } from './unitDialogs';
+import { useUnitSearch } from './useUnitSearch';
 
 const PARTS = [
   ['in_use', 'in use'],
@@ -29,6 +30,8 @@ export function Units({ license }: { license: License }) {
   const may = usePermissions();
   const levels = query.data?.units ?? [];
   const units = levels.filter(({ unit }) => unit !== 'seats');
+  const limited = levels.filter(({ unit, amount }) => unit !== 'seats' || !isUnlimited(amount) || units.length === 0);
+  const { shown, search } = useUnitSearch(limited);
   const maySell = may.sell && units.length > 0 && license.status !== 'revoked';
   const action = (name: Parameters<typeof open>[0], text: string) => (
     <Button variant="default" size="xs" onClick={() => open(name)}>
@@ -47,11 +50,10 @@ export function Units({ license }: { license: License }) {
       <QueryResult query={query}>
         {({ counted_features, default_use }) => (
           <div className="unit-levels">
-            {levels
-              .filter(({ unit, amount }) => unit !== 'seats' || !isUnlimited(amount) || units.length === 0)
-              .map((level) => (
-                <Level key={level.unit} license={license} level={level} mayEnd={maySell} />
-              ))}
+            {search}
+            {shown.map((level) => (
+              <Level key={level.unit} license={license} level={level} mayEnd={maySell} />
+            ))}
             {units.length > 0 && (
               <Text size="xs" c="dimmed">
                 {countsText(counted_features) && `Counted features: ${countsText(counted_features)}. `}A request that

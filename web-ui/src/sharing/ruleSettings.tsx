@@ -1,5 +1,5 @@
-// What the rules of a license have beside their list: groups, and the patience of the queue.
-import { NumberInput, Text, TextInput } from '@mantine/core';
+// What the rules of a license have beside their list: groups and settings.
+import { Checkbox, NumberInput, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import type { Rules } from '../api/sharing';
 import { useDraft } from '../drafts';
@@ -50,20 +50,26 @@ export function GroupForm({ license, rules, place, onClose }: Props & { place: n
 
 const MINUTE = 60;
 
-export function PatienceForm({ license, rules, onClose }: Props) {
+export function SettingsForm({ license, rules, onClose }: Props) {
   const base = useOpenedRules(rules);
   const form = useForm({
-    initialValues: { minutes: (base.patience_seconds / MINUTE) as number | '' },
+    initialValues: {
+      minutes: (base.patience_seconds / MINUTE) as number | '',
+      combine: base.combine ?? base.version === 0,
+      show_names: base.show_names ?? false,
+    },
     validate: { minutes: (minutes) => (minutes === '' ? 'Enter the minutes.' : null) },
   });
   const save = useSaveRules(license, base, onClose);
   return (
     <FormDialog
-      title="Patience of the queue"
+      title="Settings of the rules"
       submit="Save"
       busy={save.isPending}
       error={useFieldErrors(form, save.error, { patience_seconds: { input: 'minutes' } })}
-      onSubmit={form.onSubmit(({ minutes }) => save.mutate({ patience_seconds: Math.round(Number(minutes) * MINUTE) }))}
+      onSubmit={form.onSubmit(({ minutes, ...switches }) =>
+        save.mutate({ patience_seconds: Math.round(Number(minutes) * MINUTE), ...switches }),
+      )}
       onClose={onClose}
     >
       <NumberInput
@@ -73,6 +79,16 @@ export function PatienceForm({ license, rules, onClose }: Props) {
         allowNegative={false}
         data-autofocus
         {...form.getInputProps('minutes')}
+      />
+      <Checkbox
+        label="Combine rules"
+        description="Every matching maximum applies, and every matching reservation can be used. Otherwise only the first of each."
+        {...form.getInputProps('combine', { type: 'checkbox' })}
+      />
+      <Checkbox
+        label="Show names to everyone who has the key"
+        description="The command usher license status then lists who uses the license."
+        {...form.getInputProps('show_names', { type: 'checkbox' })}
       />
     </FormDialog>
   );

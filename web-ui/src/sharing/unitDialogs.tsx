@@ -11,6 +11,7 @@ import { LastDayInput } from '../forms/LastDayInput';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { CopyIcon } from '../ui/CopyIcon';
 import { FormDialog } from '../ui/FormDialog';
+import { useUnitSearch } from './useUnitSearch';
 
 interface Props {
   license: License;
@@ -21,20 +22,22 @@ interface Props {
 const COUNT = { allowDecimal: false, allowNegative: false, thousandSeparator: ',' };
 
 export function OwnUnitsForm({ license, units, onClose }: Props) {
-  const form = useForm({
-    initialValues: Object.fromEntries(units.map(({ unit, own }) => [unit, own ?? ('' as const)])),
-  });
+  // By position, because a form reads a dot in a name as a path.
+  const form = useForm({ initialValues: { amounts: units.map(({ own }) => own ?? ('' as const)) } });
   useDraft(form);
+  const { shown, search } = useUnitSearch(units);
   const save = useSave({
-    send: (values: typeof form.values, header) => {
-      const changed = Object.entries(values).filter(([unit]) => form.isDirty(unit));
-      const own = Object.fromEntries(changed.map(([unit, amount]) => [unit, amount === '' ? null : amount]));
+    send: ({ amounts }: typeof form.values, header) => {
+      const all = units.map(
+        ({ unit }, place) => [unit, typeof amounts[place] === 'number' ? amounts[place] : null] as const,
+      );
+      const own = Object.fromEntries(all.filter((_, place) => form.isDirty(`amounts.${place}`)));
       return api.PATCH('/api/v1/licenses/{id}/units', { params: { path: { id: license.id }, header }, body: { own } });
     },
     successMessage: () => 'The amounts were saved.',
     onDone: onClose,
   });
-  const inputs = Object.fromEntries(units.map(({ unit }) => [`own.${unit}`, { input: unit }]));
+  const inputs = Object.fromEntries(units.map(({ unit }, place) => [`own.${unit}`, { input: `amounts.${place}` }]));
   return (
     <FormDialog
       title="Amounts of this license"
@@ -44,14 +47,15 @@ export function OwnUnitsForm({ license, units, onClose }: Props) {
       onSubmit={form.onSubmit((values) => (form.isDirty() ? save.mutate(values) : onClose()))}
       onClose={onClose}
     >
+      {search}
       <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm">
-        {units.map(({ unit, own, regular }) => (
+        {shown.map(({ unit, own, regular }) => (
           <NumberInput
             key={unit}
             label={unit}
             placeholder={own == null ? `The plan's ${regular.toLocaleString('en')}` : "The plan's amount"}
             {...COUNT}
-            {...form.getInputProps(unit)}
+            {...form.getInputProps(`amounts.${units.findIndex((each) => each.unit === unit)}`)}
           />
         ))}
       </SimpleGrid>
@@ -92,6 +96,8 @@ export function AddUnitsForm({ license, units, onClose }: Props) {
       <SimpleGrid cols={2} spacing="sm">
         <NumberInput label="How many" data-autofocus {...COUNT} {...form.getInputProps('count')} />
         <Select
+          searchable
+          limit={50}
           label="Unit"
           allowDeselect={false}
           data={units.map(({ unit }) => unit)}

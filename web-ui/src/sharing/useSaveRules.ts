@@ -3,15 +3,22 @@ import { api } from '../api/client';
 import type { Rules } from '../api/sharing';
 import { useSave } from '../api/useSave';
 
-export type RulesChange = Partial<Omit<Rules, 'version'>>;
+export type RulesChange = Partial<Omit<Rules, 'version' | 'warnings'>>;
 
 /** Saves a change of `base`. It fails with a conflict if another person has changed the rules since. */
 export function useSaveRules(license: string, base: Rules, onDone?: () => void) {
   return useSave({
-    send: (change: RulesChange, header) => {
-      const { version, ...rest } = base;
-      const body = { ...rest, ...change, if_version: version };
-      return api.PUT('/api/v1/licenses/{id}/rules', { params: { path: { id: license }, header }, body });
+    send: async (change: RulesChange, header) => {
+      const { version, warnings: _, ...rest } = base;
+      const put = (more: RulesChange) =>
+        api.PUT('/api/v1/licenses/{id}/rules', {
+          params: { path: { id: license }, header },
+          body: { ...rest, ...more, ...change, if_version: version },
+        });
+      if (version > 0) return put({});
+      // New rules combine, except during an upgrade from a release that cannot do that.
+      const answer = await put({ combine: true });
+      return answer.error?.errors?.some(({ field }) => field === 'combine') ? put({}) : answer;
     },
     successMessage: () => 'The rules were saved. They apply to new requests.',
     onDone,

@@ -53,7 +53,11 @@ export function PoolForm(props: {
 }) {
   const { license, free, spare, onKey, onClose } = props;
   const form = useForm({
-    initialValues: { name: '', seats: Math.max(0, free - license.terms.overage_max) as number | '', units: spare },
+    initialValues: {
+      name: '',
+      seats: Math.max(0, free - license.terms.overage_max) as number | '',
+      units: Object.values(spare),
+    },
     validate: { name: (name) => (name.trim() ? null : 'Enter a name.') },
   });
   useDraft(form);
@@ -66,7 +70,7 @@ export function PoolForm(props: {
           plan: license.plan,
           seats: Number(seats),
           units:
-            license.units && Object.fromEntries(Object.entries(units).map(([unit, amount]) => [unit, Number(amount)])),
+            license.units && Object.fromEntries(Object.keys(spare).map((unit, place) => [unit, Number(units[place])])),
         },
       }),
     onDone: ({ license_key }) => {
@@ -77,7 +81,7 @@ export function PoolForm(props: {
   const error = useFieldErrors(form, save.error, {
     name: {},
     seats: {},
-    ...Object.fromEntries(Object.keys(spare).map((unit) => [`units.${unit}`, {}])),
+    ...Object.fromEntries(Object.keys(spare).map((unit, place) => [`units.${unit}`, { input: `units.${place}` }])),
   });
   return (
     <FormDialog
@@ -96,14 +100,14 @@ export function PoolForm(props: {
         allowNegative={false}
         {...form.getInputProps('seats')}
       />
-      {Object.entries(spare).map(([unit, left]) => (
+      {Object.entries(spare).map(([unit, left], place) => (
         <NumberInput
           key={unit}
           label={`Amount of ${unit}`}
           description={`At most ${left.toLocaleString('en')}.`}
           allowDecimal={false}
           allowNegative={false}
-          {...form.getInputProps(`units.${unit}`)}
+          {...form.getInputProps(`units.${place}`)}
         />
       ))}
     </FormDialog>

@@ -66,8 +66,13 @@ export function ChargebackPanel({ license, asked: period }: { license: License; 
   );
 }
 
+const UNITS_LISTED = 6;
+
 function Rows({ chargeback: { by, units, items, complete } }: { chargeback: Chargeback }) {
   if (items.length === 0) return <EmptyState title="No sessions in this period" />;
+  const sum = (unit: string) => items.reduce((all, { unit_hours }) => all + (unit_hours[unit] ?? 0), 0);
+  const shown =
+    units.length > UNITS_LISTED ? units.toSorted((one, other) => sum(other) - sum(one)).slice(0, UNITS_LISTED) : units;
   const ofUnit = (unit: string): Column<Row> => ({
     label: `Hours of ${unit}`,
     align: 'right',
@@ -84,9 +89,12 @@ function Rows({ chargeback: { by, units, items, complete } }: { chargeback: Char
           { label: NAMES[by], wrap: true, cell: ({ name }) => name ?? <span className="dim">unknown</span> },
           { label: 'Sessions', align: 'right', cell: ({ sessions }) => sessions.toLocaleString('en') },
           { label: 'Hours of seats', align: 'right', cell: ({ seat_hours }) => hours(seat_hours) },
-          ...units.map(ofUnit),
+          ...shown.map(ofUnit),
         ]}
       />
+      {units.length > shown.length && (
+        <p className="dim small">These are the most used units. The file has all {units.length}.</p>
+      )}
       {items.length > LISTED && <p className="dim small">The file has all {items.length.toLocaleString('en')} rows.</p>}
     </>
   );

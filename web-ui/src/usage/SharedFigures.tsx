@@ -1,5 +1,7 @@
 // The figures of units, of the queue and for chargeback. A license that uses none of these shows none.
+import { Select } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
 import {
   type FigureParameters,
   figureQuery,
@@ -41,25 +43,46 @@ export function SharedFigures(props: { license: License; asked: FigureParameters
   );
 }
 
+/** Of more units, one is plotted at a time. */
+const PLOTS_MAX = 4;
+
 function Units({ license, asked }: Props) {
   const local = { ...asked, utc_offset: utcOffsetMinutes() };
   const units = useQuery(figureQuery<UnitUsage>(license, 'units', local));
+  const [chosen, setChosen] = useState<string | null>(null);
+  const all = units.data?.items.toSorted((one, other) => other.peak - one.peak).map(({ unit }) => unit) ?? [];
+  const only = all.length > PLOTS_MAX ? (chosen ?? all[0]) : undefined;
   return (
     <QueryResult query={units}>
       {({ items }) =>
-        items.map((usage) => (
-          <Panel key={usage.unit}>
-            <FigureHead
-              title={`Use of ${usage.unit} per day`}
-              about={summary(usage)}
-              license={license}
-              figure="units"
-              asked={local}
-            />
-            <UnitPlot usage={usage} />
-            <WithMore license={license} asked={{ ...asked, unit: usage.unit, seats: 5 }} />
-          </Panel>
-        ))
+        items
+          .filter(({ unit }) => !only || unit === only)
+          .map((usage) => (
+            <Panel key={only ? '' : usage.unit}>
+              {only && (
+                <Select
+                  label="Unit to plot"
+                  searchable
+                  limit={50}
+                  allowDeselect={false}
+                  maw={320}
+                  mb="sm"
+                  data={all}
+                  value={only}
+                  onChange={setChosen}
+                />
+              )}
+              <FigureHead
+                title={`Use of ${usage.unit} per day`}
+                about={summary(usage)}
+                license={license}
+                figure="units"
+                asked={local}
+              />
+              <UnitPlot usage={usage} />
+              <WithMore license={license} asked={{ ...asked, unit: usage.unit, seats: 5 }} />
+            </Panel>
+          ))
       }
     </QueryResult>
   );

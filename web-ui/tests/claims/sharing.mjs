@@ -94,6 +94,28 @@ test('an_admin_reserves_cores_for_a_group_tries_a_request_and_sees_the_queue', a
   assert.equal((await server.call('POST', '/licenses/free', { token, unit: 'cores' })).free, 8);
 });
 
+test('an_admin_imports_an_options_file_for_a_license_with_many_units', async ({ page, server }) => {
+  const units = Object.fromEntries(Array.from({ length: 500 }, (_, number) => [`kit.${number}`, { amount: 5 }]));
+  const license = await server.sell({ product: 'Solver', customer: 'Acme', seats: 9, units });
+  const admin = await server.person('bea@acme.example', 'Bea', 'member-admin', license.customer.id);
+  await signInByPassword(page, server.url, admin, `/portal/licenses/${license.id}`);
+  await page.getByRole('button', { name: 'Import' }).click();
+  const dialog = page.getByRole('dialog');
+  const buffer = Buffer.from('\ufeffGROUP cfd ann\r\nRESERVE 2 Kit.499 GROUP cfd\r\nLINGER kit.1 <b>\r\n', 'utf16le');
+  await dialog.locator('input[type=file]').setInputFiles({ name: 'vendor.opt', mimeType: 'text/plain', buffer });
+  await dialog.getByText('LINGER kit.1 <b>').waitFor();
+  await dialog.getByRole('button', { name: 'Replace the rules' }).click();
+  await dialog.getByText('accept that lines are left out').waitFor();
+  await dialog.getByLabel('Leave out 1 line').check();
+  await checked(page, 'rule-import');
+  await submit(page, 'Replace the rules');
+  await page.getByText('Every matching maximum and reservation applies').waitFor();
+  await checked(page, 'many-units');
+  assert.equal(await page.getByText(/^Use of .* per day/).count(), 1);
+  await page.getByLabel('Find a unit').fill('499');
+  await appears(page.getByRole('region', { name: 'kit.499' }).getByText('2 reserved'));
+});
+
 test('a_rule_is_not_saved_over_the_change_of_another_admin', async ({ page, server }) => {
   const license = await server.sell({ product: 'Studio', customer: 'Acme', seats: 9 });
   await signIn(page, server.url, server.token, `/licenses/${license.id}`);

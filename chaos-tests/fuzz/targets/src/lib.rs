@@ -16,6 +16,7 @@ pub mod join_token;
 pub mod keys_file;
 pub mod license_key;
 pub mod memory;
+pub mod options_file;
 pub mod peer_certificate;
 pub mod peer_frame;
 pub mod root_file;
@@ -48,7 +49,7 @@ macro_rules! targets {
 }
 
 targets! {
-    cli_arguments config entries http_call ids issuer_claims join_token keys_file license_key peer_certificate peer_frame
+    cli_arguments config entries http_call ids issuer_claims join_token keys_file license_key options_file peer_certificate peer_frame
     root_file rows session_claims session_token shared_secrets snapshot stored_log stored_value table user_token
     workbook
 }

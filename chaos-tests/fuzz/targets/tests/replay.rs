@@ -60,7 +60,7 @@ macro_rules! replayed {
 }
 
 replayed! {
-    cli_arguments config entries http_call ids issuer_claims join_token keys_file license_key peer_certificate peer_frame
+    cli_arguments config entries http_call ids issuer_claims join_token keys_file license_key options_file peer_certificate peer_frame
     root_file rows session_claims session_token shared_secrets snapshot stored_log stored_value table user_token
     workbook
 }

@@ -21,6 +21,9 @@ impl Ledger {
     pub(crate) fn put_license(&mut self, actor: Actor, put: &PutLicense) -> Result<Outcome, Rejection> {
         let checked = |setting: &LicenseSetting| match setting {
             LicenseSetting::Dates(dates) => self.checked_dates(&put.license, *dates).map(LicenseSetting::Dates),
+            LicenseSetting::CombinesRules(_) | LicenseSetting::ShowsNames(_) => {
+                Err(not_allowed("this setting changes only with the rules of the license"))
+            }
         };
         let settings = put.settings.iter().map(checked).collect::<Result<Vec<_>, _>>()?;
         let outcome = match &put.license {

@@ -6,7 +6,6 @@ use crate::id::PlanId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{already_exists, check_version, not_allowed, not_found};
-use crate::sharing::UnitTerms;
 use crate::validate::{self, invalid};
 use crate::version::Feature;
 use crate::write::Write;
@@ -85,7 +84,7 @@ impl Ledger {
                 }
             }
             PlanSetting::Units(units) => {
-                validate::optional(units.as_ref(), UnitTerms::validate)?;
+                validate::optional(units.as_ref(), |units| units.validate(self.unit_limits()))?;
                 after.check_units_are_floating()?;
                 self.terms_after(plan)
                     .map_or(Ok(()), |terms| after.check_offline_start(terms))

@@ -34,6 +34,7 @@ impl Settings {
             Some(row) => row.settings.clone(),
             None => LicenseSettings {
                 dates: self.dates.get(license).map(|row| row.dates).unwrap_or_default(),
+                ..LicenseSettings::default()
             },
         }
     }

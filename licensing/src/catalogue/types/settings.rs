@@ -124,6 +124,10 @@ settings! {
     struct LicenseSettings;
     /// Its further dates. Only a new license gets a term; a change keeps the one that it has.
     Dates(dates: Dates) needs LicenseDates;
+    /// Whether every matching maximum and reservation of its rules applies.
+    CombinesRules(combines_rules: bool) needs RuleSettings;
+    /// Whether a holder of its key sees who uses it.
+    ShowsNames(shows_names: bool) needs RuleSettings;
 }
 
 /// Create or change a plan. The settings that it does not name stay as they are.

@@ -34,7 +34,7 @@ use crate::people::{
     SignInByProvider, UpdateIdentityProvider, UpdatePerson,
 };
 use crate::seat::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith};
-use crate::sharing::{ChangeUnits, Rules};
+use crate::sharing::{ChangeUnits, PutRules, Rules};
 use crate::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits, PutGrant};
 use crate::time::At;
 use crate::version::ClusterVersion;
@@ -382,4 +382,10 @@ pub enum Command {
     },
     /// Remove personal data from rows and from the history.
     Erase(Box<Erase>),
+    /// Replace the rules of a license, with their settings.
+    PutRules(Box<PutRules>),
+    /// Give a ticket no turn until its client repeats its acquire, because its connection has ended.
+    PassOverTicket {
+        ticket: TicketNo,
+    },
 }

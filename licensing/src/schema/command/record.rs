@@ -48,16 +48,19 @@ impl Command {
             },
             Self::WriteDocuments(write) => (write.writes, write.license) = (Vec::new(), None),
             // Rules can be large, and they name people.
-            Self::SetRules { rules, .. } => {
-                *rules = Arc::new(Rules {
-                    patience: rules.patience,
-                    ..Rules::default()
-                });
-            }
+            Self::SetRules { rules, .. } => keep_only_patience(rules),
+            Self::PutRules(put) => keep_only_patience(&mut put.rules),
             other => debug_assert!(false, "the table declares parts of {}", other.name()),
         }
         self
     }
+}
+
+fn keep_only_patience(rules: &mut Arc<Rules>) {
+    *rules = Arc::new(Rules {
+        patience: rules.patience,
+        ..Rules::default()
+    });
 }
 
 impl PutPlan {

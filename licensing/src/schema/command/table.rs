@@ -227,6 +227,8 @@ impl Command {
             Self::PutLoan(it) => ("borrow_seat_with_details", it.needs(), Seat(it.borrow.license), Allowed, Adds::Loan, Effects),
             Self::EndSessions { license } => ("end_sessions", EndsInSteps, License(*license), Allowed, Adds::Nothing, Whole),
             Self::Erase(_) => ("erase", Erasure, Nothing, Allowed, Adds::Needed, Effects),
+            Self::PutRules(it) => ("set_rules", RuleSettings, License(it.license), Allowed, Adds::Rules(it.license, &it.rules), Parts),
+            Self::PassOverTicket { .. } => ("pass_over_ticket", JobQueue, Nothing, Allowed, Adds::Nothing, Quiet),
         }
     }
 }

@@ -79,7 +79,7 @@ impl Ledger {
             return Err(not_found(Kind::License));
         }
         validate::client(request.client)?;
-        validate_use(request.named, request.facts)?;
+        validate_use(request.named, request.facts, self.unit_limits())?;
         validate::optional(request.user, |by_user| validate::user(&by_user.user))?;
         if request.by_address.is_some() {
             validate::sign_in_email(request.email().map_or("", |email| email))?;

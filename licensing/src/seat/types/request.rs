@@ -89,6 +89,11 @@ impl<'a> SeatRequest<'a> {
         self
     }
 
+    /// The name of its process.
+    pub(crate) fn instance(&self) -> Option<&'a str> {
+        self.client?.instance.as_deref()
+    }
+
     /// The e-mail address in the token.
     pub(crate) fn email(&self) -> Option<&Arc<str>> {
         self.user.and_then(|by_user| by_user.user.email.as_ref())

@@ -59,6 +59,11 @@ pub struct Session {
 }
 
 impl Session {
+    /// The name of its process.
+    pub(crate) fn instance(&self) -> Option<&str> {
+        self.client.as_ref()?.instance.as_deref()
+    }
+
     /// The memory of a session with its indexes and its machine's mark.
     pub(crate) fn bytes_with(client: Option<&ClientInfo>) -> u64 {
         640 + client.map_or(0, ClientInfo::bytes)

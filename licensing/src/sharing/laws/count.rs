@@ -5,8 +5,10 @@ use std::sync::Arc;
 
 use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::ledger::Ledger;
+use crate::seat::Session;
 use crate::seat::laws::seats::seats_now;
 use crate::sharing::{Charge, Counter, Counting, Demand, Effect, Rule, RuleKey, Tenure, Ticket, Turn};
+use crate::version::Feature;
 
 /// What a use is counted in.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,7 +29,7 @@ impl Sums {
         for one in uses {
             for charge in &one.charges {
                 let scopes = [
-                    Some(Scope::Total(charge.counter.clone())),
+                    charge.takes_amount().then(|| Scope::Total(charge.counter.clone())),
                     charge.reserve.map(Scope::Reserved),
                     charge.maximum.map(|rule| Scope::Limited(rule, None)),
                     charge.each.clone().map(|(rule, of)| Scope::Limited(rule, Some(of))),
@@ -81,6 +83,8 @@ pub(crate) struct Wish<'a> {
     pub(crate) holder: HolderKey,
     pub(crate) demand: &'a Demand,
     pub(crate) replaces: Option<SessionNo>,
+    /// The oldest live session of its process.
+    pub(crate) continues: Option<SessionNo>,
 }
 
 impl<'a> From<&'a Ticket> for Wish<'a> {
@@ -89,6 +93,7 @@ impl<'a> From<&'a Ticket> for Wish<'a> {
             holder: ticket.holder,
             demand: &ticket.demand,
             replaces: ticket.replaces,
+            continues: None,
         }
     }
 }
@@ -110,6 +115,8 @@ pub(crate) struct Shares {
     pub(crate) uses: BTreeMap<SessionNo, Use>,
     /// In the order in which they are served.
     pub(crate) tickets: Vec<Ticket>,
+    /// Whether a holder's sessions let all its requests pass a saving, as before cluster version 4.
+    holders_pass: bool,
 }
 
 impl Shares {
@@ -141,6 +148,7 @@ impl Shares {
             amounts,
             rules: rules.map(|(place, rule)| (rule.key(), (place, rule.clone()))).collect(),
             uses: uses(ledger, license),
+            holders_pass: !ledger.supports(Feature::JobQueue),
             tickets,
         }
     }
@@ -168,7 +176,10 @@ impl Shares {
     /// The uses after a grant, less those before.
     pub(crate) fn growth(&self, wish: Wish<'_>) -> Sums {
         let mut charges = wish.demand.charges.clone();
-        for charge in charges.iter_mut().filter(|it| it.counting == Counting::Largest) {
+        for charge in charges
+            .iter_mut()
+            .filter(|it| it.counting == Counting::Largest && it.takes_amount())
+        {
             let own = self.uses.values().filter(|one| one.holder == wish.holder);
             let mut earlier = own.flat_map(|one| &one.charges);
             let earlier = earlier.find(|it| it.counter == charge.counter && it.counting == Counting::Largest);
@@ -195,16 +206,44 @@ impl Shares {
 
     /// The limits that a wish exceeds on top of `used`, and beside what is saved for a ticket.
     pub(crate) fn excesses(&self, used: &Sums, wish: Wish<'_>, blocking_ticket: Option<&Ticket>) -> Vec<Excess> {
-        let growth = self.growth(wish);
+        let beside = blocking_ticket.map_or_else(|| used.clone(), |ticket| self.with_share(used.clone(), ticket));
+        let demand = &self.best_placed(&beside, wish);
+        let growth = self.growth(Wish { demand, ..wish });
         let change = |before: &Sums| self.exceeded(before, &before.clone().with(&growth, |count| count));
-        let Some(blocking_ticket) = blocking_ticket else {
+        if blocking_ticket.is_none() {
             return change(used);
-        };
+        }
         // What is saved keeps nobody from their own reservation.
         let is_use = |excess: &Excess| matches!(excess, Excess::Use(_));
-        let beside = change(&self.with_share(used.clone(), blocking_ticket)).into_iter();
+        let beside = change(&beside).into_iter();
         let real = change(used).into_iter().filter(is_use);
         beside.filter(|excess| !is_use(excess)).chain(real).collect()
+    }
+
+    /// The demand of a wish that takes as much as it can from the reservations that it may use.
+    fn best_placed(&self, used: &Sums, wish: Wish<'_>) -> Demand {
+        let leaving = Sums::of(wish.replaces.and_then(|no| self.uses.get(&no)));
+        let room = |key: RuleKey| {
+            let (scope, reserved) = (
+                Scope::Reserved(key),
+                self.rules.get(&key).and_then(|(_, it)| it.effect.count()),
+            );
+            (i64::from(reserved.unwrap_or(0)) - used.get(&scope) + leaving.get(&scope)).max(0)
+        };
+        let mut demand = wish.demand.unplaced();
+        let (mut own, mut parts): (Vec<_>, Vec<_>) = demand.charges.iter_mut().partition(|it| it.takes_amount());
+        for charge in &mut own {
+            let mut left = i64::from(charge.count);
+            for part in parts.iter_mut().filter(|part| part.is_part_of(&charge.counter)) {
+                if charge.counting == Counting::Sum {
+                    part.count = u32::try_from(part.reserve.map_or(0, room).min(left)).unwrap_or(0);
+                    left -= i64::from(part.count);
+                } else if part.reserve.map(room) > charge.reserve.map(room) {
+                    charge.reserve = part.reserve;
+                }
+            }
+        }
+        demand
     }
 
     /// The limits above which a change raises a count.
@@ -266,10 +305,24 @@ impl Shares {
     /// Whether a wish extends or replaces a session from before the saving for a ticket.
     pub(crate) fn is_exempt(&self, wish: Wish<'_>, blocking_ticket: &Ticket) -> bool {
         self.uses.iter().any(|(no, one)| {
-            let is_continued = Some(*no) == wish.replaces || (one.holder, one.tenure) == (wish.holder, Tenure::Session);
+            let is_own = (one.holder, one.tenure) == (wish.holder, Tenure::Session);
+            let is_continued =
+                Some(*no) == wish.replaces || (is_own && (self.holders_pass || Some(*no) == wish.continues));
             is_continued && blocking_ticket.saved_since.is_some_and(|since| no.get() < since.get())
         })
     }
+}
+
+/// The oldest of these sessions that belongs to the process of a request.
+pub(crate) fn of_process<'a>(
+    sessions: impl Iterator<Item = &'a Session>,
+    shares: &Shares,
+    holder: HolderKey,
+    instance: Option<&str>,
+) -> Option<SessionNo> {
+    let is_running = |no| shares.uses.get(&no).is_some_and(|one| one.tenure == Tenure::Session);
+    let own = sessions.filter(|it| it.holder == holder && is_running(it.no) && it.instance() == instance);
+    instance.and(own.map(|session| session.no).min())
 }
 
 /// The live sessions of a license, and the ghosts that keep units.
@@ -295,14 +348,7 @@ fn uses(ledger: &Ledger, license: LicenseId) -> BTreeMap<SessionNo, Use> {
 
 /// The use of a session without a holding.
 pub(crate) fn plain_seat(holder: HolderKey, tenure: Tenure) -> Use {
-    let seat = Charge {
-        counter: Counter::Seats,
-        count: 1,
-        counting: Counting::Largest,
-        reserve: None,
-        maximum: None,
-        each: None,
-    };
+    let seat = Charge::new(Counter::Seats, 1, Counting::Largest);
     Use {
         holder,
         charges: vec![seat],

@@ -4,9 +4,10 @@ use crate::id::HolderKey;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::seat::SeatRequest;
-use crate::sharing::laws::count::{Excess, Shares, Wish};
+use crate::sharing::laws::count::{Excess, Shares, Wish, of_process};
 use crate::sharing::laws::queue::{binding_saver, needs_place, places_left, seats_aside};
-use crate::sharing::{Counter, Effect, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, Tenure};
+use crate::sharing::{Counter, Effect, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, Tenure, Ticket};
+use crate::version::Feature;
 
 /// Whether a rejection's statements about the shares of a license are true. `holder` has sent the acquire.
 pub(crate) fn is_true_of_shares(
@@ -32,7 +33,14 @@ pub(crate) fn is_true_of_shares(
         }
         Rejection::QueueFull { limit, is_of_holder } => {
             let tickets = Shares::of(ledger, license).tickets;
-            let counted = tickets.iter().filter(|ticket| !is_of_holder || ticket.holder == holder);
+            let person = request
+                .facts
+                .and_then(|it| it.user.as_deref().or(it.system_user.as_deref()));
+            let is_own = |ticket: &Ticket| {
+                let is_same_user = !ledger.supports(Feature::JobQueue) || ticket.demand.requester.person() == person;
+                ticket.holder == holder && is_same_user
+            };
+            let counted = tickets.iter().filter(|ticket| !is_of_holder || is_own(ticket));
             let of_holder = terms.plan.terms.sessions_per_holder_max.min(TICKETS_PER_HOLDER_MAX);
             let most = match is_of_holder {
                 true => of_holder,
@@ -58,6 +66,7 @@ pub(crate) fn is_true_of_shares(
                 holder,
                 demand: &demand,
                 replaces: request.replaces.filter(is_own),
+                continues: of_process(ledger.sessions(None), &shares, holder, request.instance()),
             };
             is_true_of_limit(ledger, request, &shares, wish, rejection)
         }
@@ -77,7 +86,14 @@ fn is_true_of_limit(
     let used = shares.held_and_aside(|ticket| Some(ticket) != own);
     let excesses = shares.excesses(&used, wish, binding_saver(shares, wish, own, false));
     let is_possible = shares.alone(ledger, license).fits_beside(wish, |_| false);
-    let wants = |counter, count| wish.demand.charge(counter).is_some_and(|charge| charge.count == count);
+    let wants = |counter: &Counter, count| {
+        let charge = wish
+            .demand
+            .charges
+            .iter()
+            .find(|it| it.counter.name() == counter.name());
+        charge.is_some_and(|charge| charge.count == count)
+    };
     let may_be_refused = is_possible && !request.may_wait;
     match rejection {
         Rejection::UnitLimitReached {

@@ -29,8 +29,18 @@ pub(crate) fn units_never_oversold(step: Step<'_>) -> Verdict {
     require_none("UnitsNeverOversold", step, |excess| matches!(excess, Excess::Use(_)))
 }
 
-/// CommitmentsWithinAmount: no grant raises the use plus the unused part of the reservations above the amount.
+/// CommitmentsWithinAmount: no grant raises the use plus the unused part of the reservations above the amount, or
+/// counts more under its reservations than it takes.
 pub(crate) fn commitments_within_amount(step: Step<'_>) -> Verdict {
+    if let Some(row) = new_grant(step).and_then(|grant| step.after.holding(grant.session)) {
+        for charge in row.demand.unit_charges() {
+            let parts = row.demand.charges.iter().filter(|it| it.is_part_of(&charge.counter));
+            let reserved: u64 = parts.map(|part| u64::from(part.count)).sum();
+            require("CommitmentsWithinAmount", reserved <= charge.count.into(), || {
+                format!("{row:?}")
+            })?;
+        }
+    }
     require_none("CommitmentsWithinAmount", step, |excess| {
         matches!(excess, Excess::Commitment(_))
     })
@@ -66,7 +76,7 @@ pub(crate) fn ghosts_keep_their_units(step: Step<'_>) -> Verdict {
     let Step { before, after, .. } = step;
     for (no, one) in before.shares.values().flat_map(|shares| &shares.uses) {
         let charges = remaining_charges(step, *no, one);
-        let units: Vec<_> = charges.iter().filter(|it| it.counter != Counter::Seats).collect();
+        let units: Vec<_> = charges.iter().filter(|it| !it.is_of_seat()).collect();
         let is_revoked = matches!(cause(after, *no), Some(EndCause::Revoked { .. }));
         let until = match one.tenure {
             Tenure::Ghost { until } => Some(until),
@@ -158,7 +168,7 @@ pub(crate) fn is_beyond_granted_units(step: Step<'_>, license: LicenseId, no: Se
         })
     });
     let seats = allotment.sum(|pool| step.before.seats.get(&pool).map_or(0, |seats| seats.in_use));
-    let mut units = ended.charges.iter().filter(|it| it.counter != Counter::Seats);
+    let mut units = ended.charges.iter().filter(|it| it.takes_amount() && !it.is_of_seat());
     units.any(|it| seats > allotment.limit || used.total(&it.counter) > granted(step.after, license, &it.counter))
 }
 
@@ -208,7 +218,7 @@ fn require_none(law: &'static str, step: Step<'_>, is_of_kind: impl Fn(&Excess) 
         let old = use_before(step, row.license, no).cloned();
         let mut old = old.unwrap_or_else(|| plain_seat(row.holder, Tenure::Session));
         let had_seat = cause(step.after, no) == Some(&EndCause::Replaced);
-        old.charges.retain(|it| had_seat || it.counter != Counter::Seats);
+        old.charges.retain(|it| had_seat || !it.is_of_seat());
         old
     });
     let others = shares.uses.iter().filter(|(no, _)| **no != row.session);

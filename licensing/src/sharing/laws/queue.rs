@@ -10,7 +10,7 @@ use crate::laws::broken::{Verdict, require};
 use crate::laws::step::Step;
 use crate::ledger::Ledger;
 use crate::outcome::Outcome;
-use crate::sharing::laws::count::{Excess, Shares, Wish};
+use crate::sharing::laws::count::{Excess, Shares, Wish, of_process};
 use crate::sharing::laws::holdings::{new_grant, replaced};
 use crate::sharing::{Counter, Tenure, Ticket, Turn};
 
@@ -22,7 +22,7 @@ pub(crate) fn tickets_keep_their_place(step: Step<'_>) -> Verdict {
         let is_lawful = match after.ticket(old.no) {
             Some(new) => {
                 (new.hash, new.since) == (old.hash, old.since)
-                    && (new.demand == old.demand || is_asked_for(step, old))
+                    && (new.demand.asks_the_same(&old.demand) || is_asked_for(step, old))
                     && new.patient_until
                         == old
                             .patient_until
@@ -86,7 +86,7 @@ pub(crate) fn set_aside_is_kept(step: Step<'_>) -> Verdict {
 }
 
 /// FirstTicketNotOvertaken: what is freed is saved for the first ticket that has waited for the patience and is within
-/// reach, and for no other. No later request takes that, unless it extends or replaces a session from before.
+/// reach, and for no other. No later request takes that, unless it replaces a session from before, or its process has one.
 pub(crate) fn first_ticket_not_overtaken(step: Step<'_>) -> Verdict {
     let law = "FirstTicketNotOvertaken";
     if let Some((shares, wish, own)) = grant_beside_queue(step).filter(|(.., own)| !own.is_some_and(Ticket::is_ready)) {
@@ -210,7 +210,13 @@ fn grant_beside_queue(step: Step<'_>) -> Option<(&Shares, Wish<'_>, Option<&Tick
         step.after.holding(grant.session)?,
         step.before.shares.get(&grant.license)?,
     );
+    let instance = step
+        .proposal
+        .command
+        .seat_request()
+        .and_then(|request| request.instance());
     let wish = Wish {
+        continues: of_process(step.before.sessions.values(), shares, row.holder, instance),
         holder: row.holder,
         demand: &row.demand,
         replaces: replaced(step),

@@ -1,5 +1,6 @@
 //! Decides between a grant, a ticket and a refusal. Changes nothing.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 
 use crate::catalogue::Terms;
@@ -7,9 +8,9 @@ use crate::id::{HolderKey, LicenseId, Seq, SessionNo, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Rejection};
 use crate::reject::not_found;
-use crate::seat::SeatRequest;
 use crate::seat::rules::acquire::Admitted;
 use crate::seat::rules::machine::Claim;
+use crate::seat::{SeatRequest, Session};
 use crate::sharing::rules::capacity::{Candidate, Capacity};
 use crate::sharing::rules::demand::{ruled, ruling, validate_use};
 use crate::sharing::rules::read::RuleTest;
@@ -38,7 +39,7 @@ enum Pass {
     HasTurn,
     /// It waits too, and comes earlier in the queue.
     IsAhead,
-    /// Its holder has a session from before the saving began. That session may have to grow or be replaced before it
+    /// Its process has a session from before the saving began. That session may have to grow or be replaced before it
     /// can end, and the blocking ticket may need its units.
     Continues,
 }
@@ -74,15 +75,19 @@ impl Ledger {
             demand: &demand,
             replaces,
         };
-        let admitted = match seat.and_then(|()| self.check_fit(terms, candidate, ticket, request.may_wait)) {
-            Ok(()) => Admitted::Share,
+        let mut placed = None;
+        let admitted = match seat.and_then(|()| self.check_fit(terms, request, candidate, ticket)) {
+            Ok(chosen) => {
+                placed = demand.has_choice().then(|| chosen.into_owned());
+                Admitted::Share
+            }
             Err(rejection) => {
                 self.check_possible(terms, candidate, &rejection)?;
                 if !request.may_wait {
                     return Err(rejection);
                 }
                 if ticket.is_none() {
-                    self.check_ticket_limits(terms, holder)?;
+                    self.check_ticket_limits(terms, candidate)?;
                 }
                 Admitted::Ticket
             }
@@ -91,7 +96,7 @@ impl Ledger {
         Ok(admitted(
             claim,
             Share {
-                demand,
+                demand: placed.unwrap_or(demand),
                 replaces,
                 ticket,
             },
@@ -108,22 +113,23 @@ impl Ledger {
         capacity
     }
 
-    /// Rejects a request that does not fit beside the queue.
-    pub(crate) fn check_fit(
+    /// The demand of a request with its reservations chosen, if it fits beside the queue.
+    fn check_fit<'a>(
         &self,
         terms: Terms<'_>,
-        candidate: Candidate<'_>,
-        ticket: Option<&Ticket>,
-        may_wait: bool,
-    ) -> Result<(), Rejection> {
-        if ticket.is_some_and(|ticket| self.is_set_aside(ticket, candidate)) {
-            return Ok(());
+        request: &SeatRequest<'_>,
+        candidate: Candidate<'a>,
+        ticket: Option<&'a Ticket>,
+    ) -> Result<Cow<'a, Demand>, Rejection> {
+        if let Some(ticket) = ticket.filter(|ticket| self.is_set_aside(ticket, candidate)) {
+            return Ok(Cow::Borrowed(&ticket.demand));
         }
         let blocking = self.sharing.queues.saving(terms.license.id);
-        let blocking = blocking.filter(|blocking| self.pass(blocking, candidate, ticket, may_wait).is_none());
+        let blocking = blocking.filter(|blocking| self.pass(blocking, request, candidate, ticket).is_none());
         let capacity = self.capacity(terms, ticket.map(|ticket| ticket.no));
-        capacity.check(candidate, blocking.map(Into::into))?;
-        capacity.check_seats_left(candidate.holder)
+        let placed = capacity.fit(candidate, blocking.map(Into::into))?;
+        capacity.check_seats_left(candidate.holder)?;
+        Ok(placed)
     }
 
     /// Whether exactly this request has its share set aside. Serving has found that it fits, and is repeated after every
@@ -131,7 +137,8 @@ impl Ledger {
     fn is_set_aside(&self, ticket: &Ticket, candidate: Candidate<'_>) -> bool {
         self.supports(Feature::EndsInSteps)
             && ticket.is_ready()
-            && (ticket.holder, &ticket.demand) == (candidate.holder, candidate.demand)
+            && ticket.holder == candidate.holder
+            && ticket.demand.asks_the_same(candidate.demand)
             && ticket.replaces.or(candidate.replaces).is_none()
     }
 
@@ -177,33 +184,38 @@ impl Ledger {
     fn pass(
         &self,
         blocking: &Ticket,
+        request: &SeatRequest<'_>,
         candidate: Candidate<'_>,
         ticket: Option<&Ticket>,
-        may_wait: bool,
     ) -> Option<Pass> {
         // A new ticket is the last of its priority. A request that does not wait has no place in the queue.
         let no = ticket
             .map(|ticket| ticket.no)
-            .or(may_wait.then_some(TicketNo::new(u64::MAX)));
+            .or(request.may_wait.then_some(TicketNo::new(u64::MAX)));
         if ticket.is_some_and(|ticket| ticket.no == blocking.no || ticket.is_ready()) {
             Some(Pass::HasTurn)
         } else if no.is_some_and(|no| (Reverse(candidate.demand.priority), no) < blocking.rank()) {
             Some(Pass::IsAhead)
-        } else if self.continues_from_before(blocking.license, candidate, blocking.saved_since) {
+        } else if self.continues_from_before(blocking.license, candidate, request.instance(), blocking.saved_since) {
             Some(Pass::Continues)
         } else {
             None
         }
     }
 
-    /// Whether a request extends or replaces a session from before a saving began.
+    /// Whether a request extends or replaces a session from before a saving began. `instance` names its process; a ticket
+    /// does not keep that. Before cluster version 4, any session of its holder counts.
     pub(crate) fn continues_from_before(
         &self,
         license: LicenseId,
         candidate: Candidate<'_>,
+        instance: Option<&str>,
         saved_since: Option<Seq>,
     ) -> bool {
-        let own = self.sessions.of_holder(license, candidate.holder).iter().copied();
+        let by_process = self.supports(Feature::JobQueue);
+        let of_holder = (!by_process || instance.is_some()).then(|| self.sessions.of_holder(license, candidate.holder));
+        let is_own = |no: &SessionNo| !by_process || self.session(*no).and_then(Session::instance) == instance;
+        let own = of_holder.into_iter().flatten().copied().filter(is_own);
         let replaced = candidate.replaces.filter(|no| self.holding(*no).is_some());
         let oldest = own.filter(|no| self.loan(*no).is_none()).take(1).chain(replaced).min();
         oldest
@@ -222,13 +234,17 @@ impl Ledger {
             return Err(rejection.clone());
         }
         let empty = Capacity::empty(self, terms, self.sharing.rulebooks.of(terms.license.id));
-        empty.check(candidate, None).map_err(too_large)
+        empty.fit(candidate, None).map(drop).map_err(too_large)
     }
 
-    fn check_ticket_limits(&self, terms: Terms<'_>, holder: HolderKey) -> Result<(), Rejection> {
+    fn check_ticket_limits(&self, terms: Terms<'_>, candidate: Candidate<'_>) -> Result<(), Rejection> {
         let (license, queues) = (terms.license.id, &self.sharing.queues);
         let limit = terms.plan.terms.sessions_per_holder_max.min(TICKETS_PER_HOLDER_MAX);
-        if queues.of_holder(license, holder).count() >= limit as usize {
+        let is_same_user = |no: &TicketNo| {
+            let asker = self.ticket(*no).map(|ticket| ticket.demand.requester.person());
+            !self.supports(Feature::JobQueue) || asker == Some(candidate.demand.requester.person())
+        };
+        if queues.of_holder(license, candidate.holder).filter(is_same_user).count() >= limit as usize {
             return Err(Rejection::QueueFull {
                 limit,
                 is_of_holder: true,
@@ -258,7 +274,7 @@ impl Ledger {
     ) -> Result<RuleTest<'a>, Rejection> {
         let terms = self.catalogue.terms(license).ok_or(not_found(Kind::License))?;
         let given = Some(named).filter(|named| !named.is_empty());
-        validate_use(given, Some(facts))?;
+        validate_use(given, Some(facts), self.unit_limits())?;
         let charges = match self.charges(terms, given) {
             Err(refusal @ Rejection::UseRequired) => {
                 return Ok(RuleTest {
@@ -268,7 +284,7 @@ impl Ledger {
             }
             charges => charges?,
         };
-        let ruling = ruling(Some(rules), facts, &charges);
+        let ruling = ruling(Some(rules), self.combines_rules(license), facts, &charges);
         let verdict = ruled(named.clone(), charges, facts, &ruling, None).and_then(|demand| {
             let candidate = Candidate {
                 holder: HolderKey::from_bytes([0; 16]),
@@ -276,7 +292,7 @@ impl Ledger {
                 replaces: None,
             };
             Capacity::empty(self, terms, &Rulebook::of(rules))
-                .check(candidate, None)
+                .fit(candidate, None)
                 .map_err(too_large)?;
             Ok(demand)
         });

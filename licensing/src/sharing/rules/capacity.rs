@@ -9,6 +9,7 @@
 //! | committed | used, plus the unused part of the reservations, plus what is saved outside them |
 //! | free | the license's amount less what is committed: what a request without a reservation can get |
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::catalogue::Terms;
@@ -25,6 +26,17 @@ pub(crate) struct Candidate<'a> {
     pub(crate) demand: &'a Demand,
     /// The holder's session or ghost that ends with the grant.
     pub(crate) replaces: Option<SessionNo>,
+}
+
+impl Candidate<'_> {
+    /// The same request, after it has chosen among its reservations.
+    pub(crate) const fn with(self, demand: &Demand) -> Candidate<'_> {
+        Candidate {
+            holder: self.holder,
+            demand,
+            replaces: self.replaces,
+        }
+    }
 }
 
 impl<'a> From<&'a Ticket> for Candidate<'a> {
@@ -55,57 +67,50 @@ pub(crate) struct Capacity<'a> {
     book: &'a Rulebook,
     pub(super) held: &'a Tallies,
     seated: Seated,
-    amounts: BTreeMap<Counter, i64>,
+    amounts: ByCounter,
     /// What is set aside, beyond what is held.
     aside: BTreeMap<Bucket, i64>,
     /// The unused part of each counter's reservations.
-    unused: BTreeMap<Counter, i64>,
+    unused: ByCounter,
 }
 
 /// What is saved of one counter.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Default)]
 pub(super) struct Saved {
     count: i64,
-    /// The reservation that covers a part of it, and that part.
-    covered: Option<(RuleKey, i64)>,
+    /// The reservations that cover a part of it, each with that part.
+    covered: Vec<(RuleKey, i64)>,
 }
 
 impl Saved {
     /// The part that this reservation covers.
-    pub(super) fn covered_by(self, rule: RuleKey) -> i64 {
-        self.covered
-            .filter(|(own, _)| *own == rule)
-            .map_or(0, |(_, count)| count)
+    pub(super) fn covered_by(&self, rule: RuleKey) -> i64 {
+        let own = self.covered.iter().find(|(own, _)| *own == rule);
+        own.map_or(0, |(_, count)| *count)
     }
 }
 
-/// What a request without a reservation can get of each counter. It decides most tickets of a long queue cheaply.
-#[derive(Debug)]
-pub(crate) struct Free(BTreeMap<Counter, i64>);
+/// A number for each counter, calculated at its first use. So a request costs what it names, not what the plan has.
+#[derive(Debug, Default)]
+pub(crate) struct ByCounter(RefCell<BTreeMap<Counter, i64>>);
 
-impl Free {
-    pub(super) fn of(&self, counter: &Counter) -> i64 {
-        self.0.get(counter).copied().unwrap_or(0)
+impl ByCounter {
+    pub(super) fn get(&self, counter: &Counter, calculate: impl FnOnce() -> i64) -> i64 {
+        let known = self.0.borrow().get(counter).copied();
+        known.unwrap_or_else(|| {
+            let value = calculate();
+            self.0.borrow_mut().insert(counter.clone(), value);
+            value
+        })
     }
 }
 
 impl<'a> Capacity<'a> {
-    /// The license as it is, without what is set aside. At a site, other pools may use more than their part.
+    /// The license as it is, without what is set aside.
     pub(crate) fn now(ledger: &'a Ledger, terms: Terms<'a>) -> Self {
-        let held = ledger.sharing.holdings.tallies(terms.license.id);
-        let mut capacity = Self::new(
-            ledger,
-            terms,
-            ledger.sharing.rulebooks.of(terms.license.id),
-            held,
-            Seated::Live,
-        );
-        for (counter, amount) in &mut capacity.amounts {
-            *amount = ledger
-                .left_by_other_pools(terms, counter)
-                .map_or(*amount, |left| (*amount).min(left.into()));
-        }
-        capacity
+        let (sharing, license) = (&ledger.sharing, terms.license.id);
+        let (book, held) = (sharing.rulebooks.of(license), sharing.holdings.tallies(license));
+        Self::new(ledger, terms, book, held, Seated::Live)
     }
 
     /// The license after all sessions have ended, except loans and ghosts.
@@ -131,60 +136,54 @@ impl<'a> Capacity<'a> {
     }
 
     fn new(ledger: &'a Ledger, terms: Terms<'a>, book: &'a Rulebook, held: &'a Tallies, seated: Seated) -> Self {
-        let amounts = ledger
-            .amounts_of(terms)
-            .map(|(counter, amount)| (counter, amount.into()));
-        let mut capacity = Self {
+        Self {
             ledger,
             terms,
             book,
             held,
             seated,
-            amounts: amounts.collect(),
+            amounts: ByCounter::default(),
             aside: BTreeMap::new(),
-            unused: BTreeMap::new(),
-        };
-        for (counter, rules) in &book.reservations {
-            let unused = rules.iter().map(|rule| capacity.unused_of(*rule, 0)).sum();
-            capacity.unused.insert(counter.clone(), unused);
+            unused: ByCounter::default(),
         }
-        capacity
     }
 
     /// Sets aside a share. The session that it replaces still runs, so nothing is freed.
     pub(crate) fn set_aside(&mut self, candidate: Candidate<'_>) {
-        for charge in &candidate.demand.charges {
+        let charges = &candidate.demand.charges;
+        for charge in charges.iter().filter(|charge| !charge.is_part()) {
             let charge = self.resolved(candidate.holder, charge);
-            let unused = |capacity: &Self| charge.reserve.map_or(0, |rule| capacity.unused_of(rule, 0));
-            let before = unused(self);
-            let total = self.growth(candidate, &charge, &Bucket::Total(charge.counter.clone()));
-            for bucket in Bucket::of(&charge) {
-                // What a swap only moves into a reservation is still used outside it.
-                let is_reservation = bucket.rule().is_some() && bucket.rule() == charge.reserve;
-                let most = if is_reservation { total } else { i64::MAX };
-                let growth = self.growth(candidate, &charge, &bucket).min(most).max(0);
+            let total = Bucket::Total(charge.counter.clone());
+            // What a swap only moves into a reservation is still used outside it.
+            let mut left = self.growth(candidate, &charge, &total).max(0);
+            for bucket in Bucket::maxima_of(&charge).chain(charge.takes_amount().then_some(total)) {
+                let growth = self.growth(candidate, &charge, &bucket).max(0);
                 *self.aside.entry(bucket).or_default() += growth;
             }
-            let after = unused(self);
-            *self.unused.entry(charge.counter).or_default() += after - before;
+            for (rule, part) in reserved_parts(candidate.demand, &charge) {
+                let before = self.unused_of(rule, 0);
+                let growth = self.growth(candidate, part, &Bucket::Rule(rule)).clamp(0, left);
+                left -= growth;
+                *self.aside.entry(Bucket::Rule(rule)).or_default() += growth;
+                let filled = before - self.unused_of(rule, 0);
+                if let Some(unused) = self.unused.0.get_mut().get_mut(&charge.counter) {
+                    *unused -= filled;
+                }
+            }
         }
     }
 
-    /// What is free beside what is saved for the blocking ticket.
-    pub(crate) fn free(&self, blocking: Option<Candidate<'_>>) -> Free {
-        let free = |(counter, amount): (&Counter, &i64)| {
-            let committed = self.commitment(counter, self.saved(blocking, counter));
-            (counter.clone(), (amount - committed).max(0))
-        };
-        Free(self.amounts.iter().map(free).collect())
+    /// What a request without a reservation can get beside what is saved for the blocking ticket.
+    pub(super) fn free(&self, counter: &Counter, blocking: Option<Candidate<'_>>) -> i64 {
+        (self.amount(counter) - self.commitment(counter, &self.saved(blocking, counter))).max(0)
     }
 
     /// A counter as users see it.
     pub(crate) fn level(&self, counter: &Counter, blocking: Option<Candidate<'_>>) -> Level {
         let (amount, total) = (self.amount(counter), Bucket::Total(counter.clone()));
         let (saved, in_use) = (self.saved(blocking, counter), self.held(&total));
-        let free = (amount - self.commitment(counter, saved)).max(0);
-        let reserved = (self.commitment(counter, saved) - self.used(&total) - saved.count)
+        let free = (amount - self.commitment(counter, &saved)).max(0);
+        let reserved = (self.commitment(counter, &saved) - self.used(&total) - saved.count)
             .min(amount - in_use)
             .max(0);
         Level {
@@ -211,9 +210,9 @@ impl<'a> Capacity<'a> {
     /// By how much a grant changes the use of a bucket. A plan can change how it counts a unit while sessions run, so the
     /// charge that joins and the one that leaves may be counted differently.
     pub(super) fn growth(&self, candidate: Candidate<'_>, charge: &Charge, bucket: &Bucket) -> i64 {
-        let leaving = self.leaving(candidate, &charge.counter);
+        let leaving = self.leaving(candidate).iter().find(|it| bucket.counts(it));
         let count = |charge: Option<&Charge>, counting| {
-            let counts_here = |it: &&Charge| it.counting == counting && Bucket::of(it).any(|own| own == *bucket);
+            let counts_here = |it: &&Charge| it.counting == counting && bucket.counts(it);
             charge.filter(counts_here).map_or(0, |it| it.count)
         };
         let swap = |counting| (count(Some(charge), counting), count(leaving, counting));
@@ -231,15 +230,17 @@ impl<'a> Capacity<'a> {
         i64::from(after) - i64::from(before)
     }
 
-    /// The charge that ends with a grant, if it is counted here.
-    pub(super) fn leaving(&self, candidate: Candidate<'_>, counter: &Counter) -> Option<&'a Charge> {
-        let holding = self.ledger.holding(candidate.replaces?)?;
+    /// The charges that end with a grant, if they are counted here.
+    pub(super) fn leaving(&self, candidate: Candidate<'_>) -> &'a [Charge] {
+        let Some(holding) = candidate.replaces.and_then(|no| self.ledger.holding(no)) else {
+            return &[];
+        };
         let is_counted = match self.seated {
             Seated::Live => true,
             Seated::Borrowers(_) => holding.tenure != Tenure::Session,
             Seated::Nobody => false,
         };
-        holding.demand.charge(counter).filter(|_| is_counted)
+        if is_counted { &holding.demand.charges } else { &[] }
     }
 
     pub(super) fn saved(&self, blocking: Option<Candidate<'_>>, counter: &Counter) -> Saved {
@@ -249,13 +250,22 @@ impl<'a> Capacity<'a> {
         };
         let charge = self.resolved(blocking.holder, charge);
         let count = self.growth(blocking, &charge, &Bucket::Total(counter.clone())).max(0);
-        let covered = charge.reserve.map(|rule| (rule, count.min(self.unused_of(rule, 0))));
+        let mut left = count;
+        let cover = |(rule, part): (RuleKey, &Charge)| {
+            let covered = left.min(part.count.into()).min(self.unused_of(rule, 0));
+            left -= covered;
+            (rule, covered)
+        };
+        let covered = reserved_parts(blocking.demand, &charge).map(cover).collect();
         Saved { count, covered }
     }
 
-    pub(super) fn commitment(&self, counter: &Counter, saved: Saved) -> i64 {
-        let unused = self.unused.get(counter).copied().unwrap_or(0);
-        let uncovered = saved.count - saved.covered.map_or(0, |(_, count)| count);
+    pub(super) fn commitment(&self, counter: &Counter, saved: &Saved) -> i64 {
+        let unused = self.unused.get(counter, || {
+            let reservations = self.book.reservations.get(counter).into_iter().flatten();
+            reservations.map(|rule| self.unused_of(*rule, 0)).sum()
+        });
+        let uncovered = saved.count - saved.covered.iter().map(|(_, count)| count).sum::<i64>();
         self.used(&Bucket::Total(counter.clone())) + unused + uncovered
     }
 
@@ -286,13 +296,31 @@ impl<'a> Capacity<'a> {
         }
     }
 
+    /// At a site, other pools may use more than their part.
     pub(super) fn amount(&self, counter: &Counter) -> i64 {
-        self.amounts.get(counter).copied().unwrap_or(0)
+        self.amounts.get(counter, || {
+            let (own, is_now) = (
+                self.ledger.amount_of(self.terms, counter),
+                matches!(self.seated, Seated::Live),
+            );
+            let left = is_now.then(|| self.ledger.left_by_other_pools(self.terms, counter));
+            left.flatten().map_or(own, |left| own.min(left)).into()
+        })
     }
 
     pub(super) fn limit(&self, rule: RuleKey) -> Option<Limit> {
         self.book.limits.get(&rule).copied()
     }
+}
+
+/// The reservations that a charge of a demand uses, each with the charge that counts in it.
+pub(super) fn reserved_parts<'a>(
+    demand: &'a Demand,
+    charge: &'a Charge,
+) -> impl Iterator<Item = (RuleKey, &'a Charge)> {
+    let is_used = |part: &&Charge| charge.takes_amount() && part.is_part_of(&charge.counter) && part.count > 0;
+    let parts = demand.charges.iter().filter(is_used).chain([charge]);
+    parts.filter_map(|part| Some((part.reserve?, part)))
 }
 
 /// Uses add up. If one of 4 replaces one of 8, it is 4 less.

@@ -1,6 +1,5 @@
 //! Turns a request into a demand: its cost by the plan, and the rules that it meets.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::catalogue::Terms;
@@ -8,8 +7,8 @@ use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::seat::SeatRequest;
 use crate::sharing::{
-    COUNT_MAX, Charge, Counter, Counting, Counts, Demand, Effect, Facts, GROUPS_MAX, Requester, Rules, Ruling,
-    UNITS_MAX, UnitTerms, is_unit_name,
+    COUNT_MAX, Charge, Counter, Counting, Counts, Demand, Effect, Facts, GROUPS_MAX, NAME_FORM, NAMES_MAX, Requester,
+    Rules, Ruling, UnitLimits, UnitTerms, is_simple_name, is_unit_name,
 };
 use crate::time::Span;
 use crate::validate::{self, invalid};
@@ -35,7 +34,7 @@ impl Ledger {
         let unknown = Facts::default();
         let facts = request.facts.unwrap_or(&unknown);
         let charges = self.charges(terms, request.named)?;
-        let ruling = ruling(rules, facts, &charges);
+        let ruling = ruling(rules, self.combines_rules(license), facts, &charges);
         let named = request.named.cloned().unwrap_or_default();
         let loan = request.loan.map(|loan| loan.until.since(self.meta.at));
         ruled(named, charges, facts, &ruling, loan).map(Some)
@@ -43,7 +42,11 @@ impl Ledger {
 
     /// Costs and amounts both stop at the largest number, so a cost that has reached it would seem to fit.
     pub(crate) fn charges(&self, terms: Terms<'_>, named: Option<&Counts>) -> Result<Vec<Charge>, Rejection> {
-        let charges = charges(terms.settings.units.as_ref(), named)?;
+        let units = terms.settings.units.as_ref();
+        let mut charges = charges(units, named)?;
+        if self.supports(Feature::RuleSettings) {
+            charges.extend(units.into_iter().flat_map(|units| charges_of_features(units, named)));
+        }
         match charges.iter().find(|charge| charge.count == u32::MAX) {
             Some(Charge { counter, .. }) if self.supports(Feature::ExactCosts) => Err(invalid(
                 "use",
@@ -56,37 +59,42 @@ impl Ledger {
 
 /// The charges of a request before any rule: a seat, and its units.
 fn charges(units: Option<&UnitTerms>, named: Option<&Counts>) -> Result<Vec<Charge>, Rejection> {
-    let charge = |counter, count, counting| Charge {
-        counter,
-        count,
-        counting,
-        reserve: None,
-        maximum: None,
-        each: None,
-    };
-    let mut charges = vec![charge(Counter::Seats, 1, Counting::Largest)];
+    let mut charges = vec![Charge::new(Counter::Seats, 1, Counting::Largest)];
     let Some(terms) = units else {
         return check_no_use(named).map(|()| charges);
     };
     let named = named.or(terms.default_use.as_ref()).ok_or(Rejection::UseRequired)?;
     let cost = terms.cost(named).map_err(|name| {
-        let known: Vec<&str> = terms
-            .units
-            .keys()
-            .chain(terms.features.keys())
-            .map(|name| &**name)
-            .collect();
         let problem = format!(
             "the license has no unit or counted feature `{name}`; it has {}",
-            known.join(", ")
+            listed(terms.names())
         );
         invalid("use", problem)
     })?;
     for (name, count) in cost {
         let counting = terms.units[&name].counting;
-        charges.push(charge(Counter::Unit(name), count, counting));
+        charges.push(Charge::new(Counter::Unit(name), count, counting));
     }
     Ok(charges)
+}
+
+/// The counted features of a request, so that rules can name them.
+fn charges_of_features<'a>(terms: &'a UnitTerms, named: Option<&'a Counts>) -> impl Iterator<Item = Charge> + 'a {
+    let named = named.or(terms.default_use.as_ref()).into_iter().flatten();
+    named.filter_map(|(name, count)| {
+        let unit = terms.units.get(&terms.features.get(name)?.unit)?;
+        Some(Charge::new(Counter::Limit(Arc::clone(name)), *count, unit.counting))
+    })
+}
+
+/// Names for a message. A list that is longer than a plan of release 0.3.0 can have is shortened.
+pub fn listed<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    let names: Vec<_> = names.collect();
+    match names.len() {
+        0 => "none".to_owned(),
+        1..=80 => names.join(", "),
+        count => format!("{}, and {} more", names[..10].join(", "), count - 10),
+    }
 }
 
 /// Rejects a use of a license without units.
@@ -100,24 +108,25 @@ pub(crate) fn check_no_use(named: Option<&Counts>) -> Result<(), Rejection> {
     }
 }
 
-pub(crate) fn ruling<'a>(rules: Option<&'a Rules>, facts: &Facts, charges: &[Charge]) -> Ruling<'a> {
-    let uses = |counter: &Counter| charges.iter().any(|charge| charge.counter == *counter);
-    rules.map(|rules| rules.ruling(facts, uses)).unwrap_or_default()
+pub(crate) fn ruling<'a>(rules: Option<&'a Rules>, combine: bool, facts: &Facts, charges: &[Charge]) -> Ruling<'a> {
+    let uses = |counter: &Counter| charges.iter().any(|charge| charge.counter.name() == counter.name());
+    rules
+        .map(|rules| rules.ruling(facts, combine, uses))
+        .unwrap_or_default()
 }
 
 /// Applies the rules that a request meets. Of several priorities, the highest counts.
 pub(crate) fn ruled(
     named: Counts,
-    charges: Vec<Charge>,
+    mut charges: Vec<Charge>,
     facts: &Facts,
     ruling: &Ruling<'_>,
     loan: Option<Span>,
 ) -> Result<Demand, Rejection> {
-    let mut charges: BTreeMap<Counter, Charge> = charges.into_iter().map(|it| (it.counter.clone(), it)).collect();
-    let mut priority = None;
+    let (mut priority, mut further) = (None, Vec::new());
     for met in &ruling.met {
         let (rule, position) = (met.rule, met.position);
-        let Some(charge) = charges.get_mut(&rule.counter) else {
+        let Some(charge) = charges.iter_mut().find(|it| it.counter.name() == rule.counter.name()) else {
             continue;
         };
         match rule.effect {
@@ -127,19 +136,39 @@ pub(crate) fn ruled(
                     counter: rule.counter.clone(),
                 });
             }
-            Effect::Reserve(_) => charge.reserve = Some(rule.key()),
-            Effect::Maximum(_) => charge.maximum = Some(rule.key()),
-            Effect::MaximumEach(_, per) => charge.each = Some((rule.key(), per.of(facts).cloned().unwrap_or_default())),
+            Effect::Reserve(_) if charge.takes_amount() => {
+                let part = Charge {
+                    reserve: Some(rule.key()),
+                    ..limit_of(charge, 0)
+                };
+                further.push(part);
+            }
+            Effect::Maximum(_) => {
+                let earlier = charge.maximum.replace(rule.key());
+                further.extend(earlier.map(|_| Charge {
+                    maximum: earlier,
+                    ..limit_of(charge, charge.count)
+                }));
+            }
+            Effect::MaximumEach(_, per) => {
+                let earlier = charge
+                    .each
+                    .replace((rule.key(), per.of(facts).cloned().unwrap_or_default()));
+                further.extend(earlier.map(|earlier| Charge {
+                    each: Some(earlier),
+                    ..limit_of(charge, charge.count)
+                }));
+            }
             Effect::Priority(own) => priority = priority.max(Some(own)),
             Effect::Borrow(days) if loan > Some(Span::from_secs(u64::from(days) * 86_400)) => {
                 return Err(loan_too_long(position, days));
             }
-            Effect::Allow | Effect::Borrow(_) => {}
+            Effect::Allow | Effect::Borrow(_) | Effect::Reserve(_) => {}
         }
     }
     Ok(Demand {
         named,
-        charges: charges.into_values().collect(),
+        charges: joined(charges, further)?,
         priority: priority.unwrap_or(0),
         requester: Requester {
             user: facts.user.clone(),
@@ -149,6 +178,32 @@ pub(crate) fn ruled(
             group: ruling.group.map(Arc::clone),
         },
     })
+}
+
+fn limit_of(charge: &Charge, count: u32) -> Charge {
+    Charge::new(Counter::Limit(charge.counter.name().into()), count, charge.counting)
+}
+
+/// The charges that count anywhere. A counter with only one reservation names it itself.
+fn joined(mut charges: Vec<Charge>, mut further: Vec<Charge>) -> Result<Vec<Charge>, Rejection> {
+    for charge in &mut charges {
+        if further.iter().filter(|it| it.is_part_of(&charge.counter)).count() == 1 {
+            let place = further.iter().position(|it| it.is_part_of(&charge.counter));
+            charge.reserve = place.and_then(|place| further.remove(place).reserve);
+        }
+    }
+    charges.retain(|charge| charge.takes_amount() || charge.maximum.is_some() || charge.each.is_some());
+    charges.append(&mut further);
+    charges.shrink_to_fit();
+    if charges.iter().filter(|charge| !charge.takes_amount()).count() > Demand::LIMITS_MAX {
+        let problem = format!(
+            "this request meets more than {} overlapping maxima and reservations; ask the license's administrator to \
+             join some",
+            Demand::LIMITS_MAX
+        );
+        return Err(invalid("use", problem));
+    }
+    Ok(charges)
 }
 
 fn loan_too_long(rule: u32, days: u32) -> Rejection {
@@ -161,15 +216,15 @@ fn loan_too_long(rule: u32, days: u32) -> Rejection {
 }
 
 /// Rejects names or counts that no plan can have.
-pub(crate) fn validate_counts(field: &str, counts: &Counts) -> Result<(), Rejection> {
-    if counts.len() > UNITS_MAX {
+pub(crate) fn validate_counts(field: &str, counts: &Counts, limits: UnitLimits) -> Result<(), Rejection> {
+    if counts.len() > NAMES_MAX {
         return Err(invalid(
             field,
-            format!("name at most {UNITS_MAX}, not {}", counts.len()),
+            format!("name at most {NAMES_MAX}, not {}", counts.len()),
         ));
     }
     for (name, count) in counts {
-        validate_name(field, name)?;
+        validate_name(field, name, limits)?;
         if !(1..=COUNT_MAX).contains(count) {
             return Err(invalid(field, format!("give 1 to {COUNT_MAX} of {name}, not {count}")));
         }
@@ -177,17 +232,20 @@ pub(crate) fn validate_counts(field: &str, counts: &Counts) -> Result<(), Reject
     Ok(())
 }
 
-pub(crate) fn validate_name(field: &str, name: &str) -> Result<(), Rejection> {
-    if is_unit_name(name) {
-        return Ok(());
-    }
-    let problem = "a name has 1 to 32 of a-z 0-9 _ and -, begins with a letter and is not `seats`, such as cores";
+pub(crate) fn validate_name(field: &str, name: &str, limits: UnitLimits) -> Result<(), Rejection> {
+    let problem = match limits {
+        UnitLimits::Few if !is_simple_name(name) => {
+            "a name has 1 to 32 of a-z 0-9 _ and -, begins with a letter and is not `seats`, such as cores"
+        }
+        UnitLimits::Many if !is_unit_name(name) => NAME_FORM,
+        _ => return Ok(()),
+    };
     Err(invalid(field, problem.to_owned()))
 }
 
 /// Rejects a use or facts beyond their limits.
-pub(crate) fn validate_use(named: Option<&Counts>, facts: Option<&Facts>) -> Result<(), Rejection> {
-    validate::optional(named, |named| validate_counts("use", named))?;
+pub(crate) fn validate_use(named: Option<&Counts>, facts: Option<&Facts>, limits: UnitLimits) -> Result<(), Rejection> {
+    validate::optional(named, |named| validate_counts("use", named, limits))?;
     let Some(facts) = facts else { return Ok(()) };
     let groups = facts.groups.as_deref().unwrap_or_default();
     if groups.len() > GROUPS_MAX {

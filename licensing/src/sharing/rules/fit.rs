@@ -4,21 +4,34 @@
 //! that rule's maximum. What is saved for a ticket is committed, not used, so it never keeps anybody from their own
 //! reservation. It also counts under the ticket's maxima.
 
+use std::borrow::Cow;
+
 use crate::id::HolderKey;
 use crate::outcome::Rejection;
-use crate::sharing::rules::capacity::{Candidate, Capacity, Free, Saved, clamp};
+use crate::sharing::rules::capacity::{ByCounter, Candidate, Capacity, Saved, clamp, reserved_parts};
 use crate::sharing::state::rulebooks::Limit;
 use crate::sharing::state::tallies::Bucket;
-use crate::sharing::{Charge, Counter, Counting};
+use crate::sharing::{Charge, Counter, Counting, Demand};
 
 impl Capacity<'_> {
-    /// Rejects a candidate that does not fit beside what is saved for the blocking ticket. A maximum is reported before an amount.
+    /// The demand with its reservations chosen, if it fits beside what is saved for the blocking ticket.
+    pub(crate) fn fit<'d>(
+        &self,
+        candidate: Candidate<'d>,
+        blocking: Option<Candidate<'_>>,
+    ) -> Result<Cow<'d, Demand>, Rejection> {
+        let placed = self.placed(candidate, blocking);
+        self.check(candidate.with(&placed), blocking)?;
+        Ok(placed)
+    }
+
+    /// Rejects a candidate that does not fit with the reservations that it has chosen. A maximum is reported before an amount.
     pub(crate) fn check(&self, candidate: Candidate<'_>, blocking: Option<Candidate<'_>>) -> Result<(), Rejection> {
         let charges = || candidate.demand.charges.iter();
         charges().try_for_each(|charge| self.check_maxima(candidate, charge, blocking))?;
-        charges().try_for_each(|charge| {
+        charges().filter(|charge| charge.takes_amount()).try_for_each(|charge| {
             let saved = self.saved(blocking, &charge.counter);
-            self.check_amount(candidate, &self.resolved(candidate.holder, charge), saved)
+            self.check_amount(candidate, &self.resolved(candidate.holder, charge), &saved)
         })
     }
 
@@ -45,8 +58,9 @@ impl Capacity<'_> {
         })
     }
 
-    /// Whether a candidate certainly does not fit. If not, only [`Self::check`] can tell.
-    pub(crate) fn lacks(&self, free: &Free, candidate: Candidate<'_>) -> bool {
+    /// Whether a candidate certainly does not fit. If not, only [`Self::fit`] can tell. This decides most tickets of a long
+    /// queue cheaply: `free` remembers what is free beside this blocking ticket.
+    pub(crate) fn lacks(&self, free: &ByCounter, candidate: Candidate<'_>, blocking: Option<Candidate<'_>>) -> bool {
         let counts_in_full = |charge: &Charge| match (&charge.counter, charge.counting) {
             (_, Counting::Sum) => true,
             (Counter::Seats, _) => !self.is_seated(candidate.holder),
@@ -56,23 +70,30 @@ impl Capacity<'_> {
                 .is_empty(),
         };
         let is_short = |charge: &Charge| {
-            let missing = i64::from(charge.count) - free.of(&charge.counter);
-            missing > 0 && charge.reserve.is_none_or(|rule| missing > self.unused_of(rule, 0)) && counts_in_full(charge)
+            let counter = &charge.counter;
+            let missing = i64::from(charge.count) - free.get(counter, || self.free(counter, blocking));
+            let reserved = candidate
+                .demand
+                .reservations(counter)
+                .map(|rule| self.unused_of(rule, 0));
+            missing > 0 && missing > reserved.sum() && counts_in_full(charge)
         };
-        candidate.replaces.is_none() && candidate.demand.charges.iter().any(is_short)
+        let mut charges = candidate.demand.charges.iter().filter(|charge| charge.takes_amount());
+        candidate.replaces.is_none() && charges.any(is_short)
     }
 
-    /// Whether a candidate fits if nothing is used.
-    pub(crate) fn is_possible(&self, free: &Free, candidate: Candidate<'_>) -> bool {
+    /// Whether a candidate fits if nothing is used. `free` remembers what is free.
+    pub(crate) fn is_possible(&self, free: &ByCounter, candidate: Candidate<'_>) -> bool {
         let is_small = |charge: &Charge| {
             let mut maxima = charge
                 .maximum
                 .into_iter()
                 .chain(charge.each.as_ref().map(|(rule, _)| *rule));
-            i64::from(charge.count) <= free.of(&charge.counter)
+            let most = || free.get(&charge.counter, || self.free(&charge.counter, None));
+            (!charge.takes_amount() || i64::from(charge.count) <= most())
                 && maxima.all(|rule| self.limit(rule).is_none_or(|limit| charge.count <= limit.count))
         };
-        candidate.demand.charges.iter().all(is_small) || self.check(candidate, None).is_ok()
+        candidate.demand.charges.iter().all(is_small) || self.fit(candidate, None).is_ok()
     }
 
     fn check_maxima(
@@ -85,8 +106,10 @@ impl Capacity<'_> {
             let Some(Limit { count, position }) = bucket.rule().and_then(|rule| self.limit(rule)) else {
                 continue;
             };
-            let saved = blocking
-                .and_then(|blocking| Some(self.growth(blocking, blocking.demand.charge(&charge.counter)?, &bucket)));
+            let saved = blocking.and_then(|blocking| {
+                let counted = blocking.demand.charges.iter().find(|it| bucket.counts(it))?;
+                Some(self.growth(blocking, counted, &bucket))
+            });
             let (used, growth) = (
                 self.used(&bucket) + saved.unwrap_or(0).max(0),
                 self.growth(candidate, charge, &bucket),
@@ -94,7 +117,7 @@ impl Capacity<'_> {
             if growth > 0 && used + growth > count.into() {
                 return Err(Rejection::RuleLimitReached {
                     rule: position,
-                    counter: charge.counter.clone(),
+                    counter: charge.counter.in_rules(),
                     wanted: charge.count,
                     limit: count,
                     in_use: clamp(used),
@@ -112,7 +135,7 @@ impl Capacity<'_> {
     /// |---|--:|--:|---|
     /// | 2 for another user | 8 | 11 | refused |
     /// | 4 for the lab | 10 | 10 | granted: 3 come from its reservation |
-    fn check_amount(&self, candidate: Candidate<'_>, charge: &Charge, saved: Saved) -> Result<(), Rejection> {
+    fn check_amount(&self, candidate: Candidate<'_>, charge: &Charge, saved: &Saved) -> Result<(), Rejection> {
         let (counter, total) = (&charge.counter, Bucket::Total(charge.counter.clone()));
         let more_used = self.growth(candidate, charge, &total);
         let more_committed = more_used + self.growth_of_unused(candidate, charge, saved);
@@ -121,33 +144,37 @@ impl Capacity<'_> {
         if fits(self.used(&total), more_used) && fits(self.commitment(counter, saved), more_committed) {
             Ok(())
         } else {
-            Err(self.too_little(charge, saved))
+            Err(self.too_little(candidate, charge, saved))
         }
     }
 
     /// By how much a grant changes the unused part of reservations: it fills its own, and the session that it replaces
     /// may leave another.
-    fn growth_of_unused(&self, candidate: Candidate<'_>, charge: &Charge, saved: Saved) -> i64 {
-        let left = self.leaving(candidate, &charge.counter).and_then(|it| it.reserve);
-        let reservations = [charge.reserve, left.filter(|rule| Some(*rule) != charge.reserve)];
-        let unused_more = |rule| {
+    fn growth_of_unused(&self, candidate: Candidate<'_>, charge: &Charge, saved: &Saved) -> i64 {
+        let joining = || reserved_parts(candidate.demand, charge);
+        let leaving = self.leaving(candidate).iter();
+        let left = leaving
+            .filter(|it| it.counter.name() == charge.counter.name())
+            .filter_map(|it| it.reserve)
+            .filter(|rule| joining().all(|(own, _)| own != *rule));
+        let unused_more = |(rule, part)| {
             let (covered, growth) = (
                 saved.covered_by(rule),
-                self.growth(candidate, charge, &Bucket::Rule(rule)),
+                self.growth(candidate, part, &Bucket::Rule(rule)),
             );
             self.unused_of(rule, covered + growth) - self.unused_of(rule, covered)
         };
-        reservations.into_iter().flatten().map(unused_more).sum()
+        joining().chain(left.map(|rule| (rule, charge))).map(unused_more).sum()
     }
 
     /// The refusal of a charge. `kept` is what nobody holds and this request cannot get.
-    fn too_little(&self, charge: &Charge, saved: Saved) -> Rejection {
+    fn too_little(&self, candidate: Candidate<'_>, charge: &Charge, saved: &Saved) -> Rejection {
         let (counter, total) = (&charge.counter, Bucket::Total(charge.counter.clone()));
         let (amount, in_use) = (self.amount(counter), self.held(&total));
         let free = (amount - self.commitment(counter, saved)).max(0);
-        let reserved_for_it = charge
-            .reserve
-            .map_or(0, |rule| self.unused_of(rule, 0) - saved.covered_by(rule));
+        let reserved_for_it: i64 = reserved_parts(candidate.demand, charge)
+            .map(|(rule, _)| self.unused_of(rule, 0) - saved.covered_by(rule))
+            .sum();
         let available = (free + reserved_for_it).min(amount - self.used(&total)).max(0);
         Rejection::UnitLimitReached {
             counter: counter.clone(),

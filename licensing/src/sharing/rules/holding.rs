@@ -9,7 +9,7 @@ use crate::seat::rules::machine::Claim;
 use crate::seat::{SeatRequest, Session};
 use crate::sharing::rules::admit::Share;
 use crate::sharing::rules::capacity::{Candidate, Capacity};
-use crate::sharing::{Counter, Counts, Holding, Tenure, UnitUse};
+use crate::sharing::{Counts, Holding, Tenure, UnitUse};
 use crate::time::{At, REMEMBERED_FOR};
 
 impl Ledger {
@@ -39,6 +39,7 @@ impl Ledger {
         demand.charges = demand
             .charges
             .iter()
+            .filter(|charge| charge.count > 0)
             .map(|charge| capacity.resolved(holder, charge))
             .collect();
         let ticket = ticket.and_then(|no| self.sharing.queues.remove(no));
@@ -93,7 +94,7 @@ impl Ledger {
         self.touch_queue(session.license);
         let mut holding = self.sharing.holdings.remove(session.no)?;
         let until = session.grace_until;
-        holding.demand.charges.retain(|charge| charge.counter != Counter::Seats);
+        holding.demand.charges.retain(|charge| !charge.is_of_seat());
         if !runs_on || holding.demand.charges.is_empty() {
             return None;
         }

@@ -1,15 +1,15 @@
 //! Reading units, rules and queues.
 
-use std::sync::Arc;
-
 use crate::catalogue::Terms;
 use crate::command::Command;
 use crate::id::{LicenseId, PlanId, SessionHash, SessionNo, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
+use crate::sharing::rules::capacity::clamp;
 use crate::sharing::state::tallies::Bucket;
 use crate::sharing::{
-    Counter, Demand, Holding, Level, LicenseRules, Met, Obstacle, QueuePosition, Ticket, Turn, UnitTerms,
+    Counter, Counting, Demand, Effect, Holding, Level, LicenseRules, Met, Obstacle, QueuePosition, Rule, Subject,
+    Ticket, Turn, UnitTerms,
 };
 
 /// What some rules say about a request.
@@ -38,10 +38,34 @@ impl Ledger {
         self.sharing.rulebooks.rows.get(license)
     }
 
+    /// Whether every matching maximum and reservation of a license applies.
+    pub fn combines_rules(&self, license: LicenseId) -> bool {
+        self.catalogue.settings.of_license(license).combines_rules
+    }
+
+    /// Whether a holder of a license's key sees who uses it.
+    pub fn shows_names(&self, license: LicenseId) -> bool {
+        self.catalogue.settings.of_license(license).shows_names
+    }
+
     /// What a license has of a counter now: its seat limit, or the amount of a unit with its additions.
     pub fn amount(&self, license: LicenseId, counter: &Counter) -> u32 {
-        let mut amounts = self.amounts(license);
-        amounts.find(|(own, _)| own == counter).map_or(0, |(_, amount)| amount)
+        let terms = self.catalogue.terms(license);
+        terms.map_or(0, |terms| self.amount_of(terms, counter))
+    }
+
+    pub(crate) fn amount_of(&self, terms: Terms<'_>, counter: &Counter) -> u32 {
+        let Counter::Unit(name) = counter else {
+            return terms.limit();
+        };
+        let Some(unit) = terms.settings.units.as_ref().and_then(|terms| terms.units.get(name)) else {
+            return 0;
+        };
+        let row = self.sharing.licenses.get(terms.license.id);
+        let regular = row.and_then(|row| row.own.get(name)).copied().unwrap_or(unit.amount);
+        let additions = row.into_iter().flat_map(|row| &row.additions);
+        let added = additions.filter(|it| it.unit == *name && it.until > self.meta.at);
+        added.map(|it| it.count).fold(regular, u32::saturating_add)
     }
 
     /// Like [`Self::amount`], for all counters in their order.
@@ -50,24 +74,13 @@ impl Ledger {
         terms.into_iter().flat_map(|terms| self.amounts_of(terms))
     }
 
-    pub(crate) fn amounts_of(&self, terms: Terms<'_>) -> impl Iterator<Item = (Counter, u32)> + use<'_> {
-        let row = self.sharing.licenses.get(terms.license.id);
-        let units = self
-            .unit_terms(terms.plan.id)
-            .into_iter()
-            .flat_map(|terms| &terms.units);
-        let units = units.map(move |(name, unit)| {
-            let regular = row.and_then(|row| row.own.get(name)).copied().unwrap_or(unit.amount);
-            let additions = row.into_iter().flat_map(|row| &row.additions);
-            let added = additions
-                .filter(|it| it.unit == *name && it.until > self.meta.at)
-                .map(|it| it.count);
-            (
-                Counter::Unit(Arc::clone(name)),
-                added.fold(regular, u32::saturating_add),
-            )
-        });
-        std::iter::once((Counter::Seats, terms.limit())).chain(units)
+    fn amounts_of<'a>(&'a self, terms: Terms<'a>) -> impl Iterator<Item = (Counter, u32)> {
+        let units = terms.settings.units.iter().flat_map(|terms| terms.units.keys());
+        let counters = std::iter::once(Counter::Seats).chain(units.cloned().map(Counter::Unit));
+        counters.map(move |counter| {
+            let amount = self.amount_of(terms, &counter);
+            (counter, amount)
+        })
     }
 
     /// What sessions, loans and ghosts hold of a unit.
@@ -94,6 +107,39 @@ impl Ledger {
             (counter, level)
         };
         self.amounts_of(terms).map(level).collect()
+    }
+
+    /// The level of one counter, and the unused part of the reservations that name a group. `None` if the license lacks it.
+    pub fn level(&self, license: LicenseId, counter: &Counter, group: Option<&str>) -> Option<(Level, u32)> {
+        let terms = self.catalogue.terms(license)?;
+        // Seats add up too: each job of the group can take another reservation.
+        let adds_up = match counter {
+            Counter::Unit(name) => terms.settings.units.as_ref()?.units.get(name)?.counting == Counting::Sum,
+            _ => true,
+        };
+        let capacity = self.capacity(terms, None);
+        let level = capacity.level(counter, self.sharing.queues.saving(license).map(Into::into));
+        let is_for_group = |rule: &&Rule| {
+            let mut subjects = rule.subjects.iter().flatten();
+            matches!(rule.effect, Effect::Reserve(_))
+                && rule.counter == *counter
+                && subjects.any(|subject| matches!(subject, Subject::Group(name) if Some(&**name) == group))
+        };
+        let rules = self.rules(license).into_iter().flat_map(|row| &row.rules.rules);
+        let usable = if self.combines_rules(license) { usize::MAX } else { 1 };
+        let unused = rules
+            .filter(is_for_group)
+            .take(usable)
+            .map(|rule| capacity.unused_of(rule.key(), 0));
+        Some((
+            level,
+            clamp(if adds_up {
+                unused.sum()
+            } else {
+                unused.max().unwrap_or(0)
+            })
+            .min(level.reserved),
+        ))
     }
 
     /// What a session or its ghost holds, if its license is shared.
@@ -149,7 +195,7 @@ impl Ledger {
         let (capacity, blocking_ticket) = (self.capacity(terms, None), self.sharing.queues.saving(license));
         let obstacle = |ticket: &Ticket| {
             let blocking_ticket = blocking_ticket.filter(|blocking_ticket| blocking_ticket.rank() < ticket.rank());
-            match capacity.check(ticket.into(), blocking_ticket.map(Into::into)) {
+            match capacity.fit(ticket.into(), blocking_ticket.map(Into::into)) {
                 _ if matches!(ticket.turn, Turn::Ready { .. } | Turn::Missed) => None,
                 Err(Rejection::UnitLimitReached { counter, .. }) => Some(Obstacle { counter, rule: None }),
                 Err(Rejection::RuleLimitReached { counter, rule, .. }) => Some(Obstacle {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use crate::catalogue::LicenseSetting;
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::loan::DAYS_MAX;
@@ -11,11 +12,12 @@ use crate::reject::{check_version, not_allowed};
 use crate::sharing::rules::demand::FACT_CHARS_MAX;
 use crate::sharing::state::tallies::Bucket;
 use crate::sharing::{
-    COUNT_MAX, Counter, Effect, GROUPS_MAX, LicenseRules, PRIORITY_MAX, RULES_MAX, Rule, Rules, SUBJECTS_MAX, Subject,
-    TEXT_BYTES_MAX, Ticket, Turn,
+    COUNT_MAX, Counter, Effect, GROUPS_MAX, LicenseRules, PRIORITY_MAX, PutRules, RULES_MAX, Rule, Rules, SUBJECTS_MAX,
+    Subject, TEXT_BYTES_MAX, Ticket, Turn, UnitTerms,
 };
 use crate::time::Span;
 use crate::validate::{self, invalid};
+use crate::version::Feature;
 
 const PATIENCE_MAX: Span = Span::from_secs(7 * 86_400);
 
@@ -28,7 +30,32 @@ impl Ledger {
         if_version: Option<u32>,
         rules: &Arc<Rules>,
     ) -> Result<Outcome, Rejection> {
-        self.validate_rules(license, rules)?;
+        self.validate_rules(license, rules, self.combines_rules(license))?;
+        self.replace_rules(license, if_version, rules, false)
+    }
+
+    pub(crate) fn put_rules(&mut self, put: &PutRules) -> Result<Outcome, Rejection> {
+        self.validate_rules(put.license, &put.rules, put.combine)?;
+        let is_same = |old: &Rules| (&old.rules, &old.groups) == (&put.rules.rules, &put.rules.groups);
+        let decides_the_same = self.rules(put.license).map_or(put.rules.rules.is_empty(), |row| {
+            is_same(&row.rules) && self.combines_rules(put.license) == put.combine
+        });
+        let outcome = self.replace_rules(put.license, put.if_version, &put.rules, !decides_the_same)?;
+        let settings = [
+            LicenseSetting::CombinesRules(put.combine),
+            LicenseSetting::ShowsNames(put.shows_names),
+        ];
+        self.change_license_settings(put.license, &settings);
+        Ok(outcome)
+    }
+
+    fn replace_rules(
+        &mut self,
+        license: LicenseId,
+        if_version: Option<u32>,
+        rules: &Arc<Rules>,
+        matches_again: bool,
+    ) -> Result<Outcome, Rejection> {
         let version = self.rules(license).map_or(0, |row| row.version);
         check_version(Kind::Rules, if_version, version)?;
         let version = version + 1;
@@ -37,17 +64,19 @@ impl Ledger {
             rules: Arc::clone(rules),
             version,
         });
-        self.pass_over_outdated_tickets(license);
+        self.pass_over_outdated_tickets(license, matches_again);
         self.touch_queue(license);
         Ok(Outcome::Changed { version })
     }
 
-    /// A ticket that met a rule which is gone cannot be judged until its client states its facts again.
-    fn pass_over_outdated_tickets(&mut self, license: LicenseId) {
+    /// A ticket that met a rule which is gone cannot be judged until its client states its facts again. With `matches_again`, all
+    /// tickets without a share or a saving state theirs, so that they meet the new rules.
+    fn pass_over_outdated_tickets(&mut self, license: LicenseId, matches_again: bool) {
         let limits = &self.sharing.rulebooks.of(license).limits;
         let is_outdated = |ticket: &&Ticket| {
             let mut buckets = ticket.demand.charges.iter().flat_map(Bucket::of);
-            buckets.any(|bucket| bucket.rule().is_some_and(|rule| !limits.contains_key(&rule)))
+            (matches_again && ticket.turn == Turn::Waiting)
+                || buckets.any(|bucket| bucket.rule().is_some_and(|rule| !limits.contains_key(&rule)))
         };
         let outdated: Vec<_> = self
             .sharing
@@ -62,7 +91,7 @@ impl Ledger {
     }
 
     /// Rejects rules that exceed a limit or the license, or of which one can never match.
-    pub fn validate_rules(&self, license: LicenseId, rules: &Rules) -> Checked {
+    pub fn validate_rules(&self, license: LicenseId, rules: &Rules, combine: bool) -> Checked {
         let plan = self.standing_license(license)?.plan;
         if self.activation_terms(plan).is_some() {
             return Err(not_allowed(
@@ -72,26 +101,35 @@ impl Ledger {
         validate::span("patience_seconds", rules.patience, Span::default(), PATIENCE_MAX)?;
         validate_size(rules)?;
         let groups = validate_groups(rules)?;
-        let units = self.unit_terms(plan).cloned().unwrap_or_default();
-        let (mut decided, mut reserved) = (BTreeMap::new(), BTreeMap::new());
+        let none = UnitTerms::default();
+        let units = self.unit_terms(plan).unwrap_or(&none);
+        let (mut decided, mut reserved, mut keys) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+        let accepted = self.accepted_reservations(license);
         for (place, rule) in rules.rules.iter().enumerate() {
             let field = format!("rules[{place}]");
-            if let Counter::Unit(name) = &rule.counter {
-                units.check_unit(&format!("{field}.unit"), name)?;
-            }
+            self.check_counter(&field, rule, units)?;
             validate_effect(&field, rule.effect)?;
             validate::optional(rule.subjects.as_deref(), |subjects| {
                 validate_subjects(&format!("{field}.match"), subjects, Some(&groups))
             })?;
-            let alike = decided.entry((rule.effect.kind(), &rule.counter)).or_default();
-            check_reachable(&field, place + 1, rule, alike)?;
+            if !(combine && rule.effect.combines()) {
+                check_reachable(
+                    &field,
+                    place + 1,
+                    rule,
+                    decided.entry(rule.question(combine)).or_default(),
+                )?;
+            } else if let Some(earlier) = keys.insert(rule.key(), place + 1) {
+                let problem = format!("rule {earlier} is for the same requests; change its number instead");
+                return Err(invalid(&field, problem));
+            }
             if let Effect::Reserve(count) = rule.effect {
                 let (total, amount) = (
                     reserved.entry(&rule.counter).or_insert(0),
                     self.amount(license, &rule.counter),
                 );
                 *total += u64::from(count);
-                if *total > amount.into() {
+                if *total > accepted.get(&rule.counter).copied().unwrap_or(0).max(amount.into()) {
                     let problem = format!(
                         "the rules reserve {total} {}, but the license has {amount}",
                         rule.counter
@@ -101,6 +139,37 @@ impl Ledger {
             }
         }
         Ok(())
+    }
+
+    /// What the present rules reserve. If an amount was lowered below that, other edits are still possible.
+    fn accepted_reservations(&self, license: LicenseId) -> BTreeMap<&Counter, u64> {
+        let mut totals = BTreeMap::new();
+        let present = self.rules(license).filter(|_| self.supports(Feature::RuleSettings));
+        for rule in present.into_iter().flat_map(|row| &row.rules.rules) {
+            if let Effect::Reserve(count) = rule.effect {
+                *totals.entry(&rule.counter).or_default() += u64::from(count);
+            }
+        }
+        totals
+    }
+
+    fn check_counter(&self, field: &str, rule: &Rule, units: &UnitTerms) -> Checked {
+        let (field, name) = (format!("{field}.unit"), rule.counter.name());
+        let feature = units
+            .features
+            .get(name)
+            .filter(|_| self.supports(Feature::RuleSettings));
+        match (&rule.counter, feature, rule.effect) {
+            (_, Some(feature), Effect::Reserve(_)) => Err(invalid(
+                &field,
+                format!(
+                    "a counted feature has no amount to reserve; reserve {} {} for each {name}",
+                    feature.cost, feature.unit
+                ),
+            )),
+            (Counter::Seats, ..) | (_, Some(_), _) => Ok(()),
+            _ => units.check_unit(&field, name, self.unit_limits()),
+        }
     }
 }
 

@@ -3,18 +3,22 @@
 //! Whatever may let a ticket fit *touches* its queue. Touched queues are served before the command ends, and before a
 //! new request is judged, so nobody passes a ticket that fits.
 
+use std::borrow::Cow;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use crate::actor::Actor;
 use crate::catalogue::Terms;
 use crate::catalogue::rules::usable::check_usable;
-use crate::id::{LicenseId, PlanId, Seq, TicketNo};
+use crate::id::{LicenseId, PlanId, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::seat::rules::machine::Claim;
-use crate::sharing::rules::capacity::{Candidate, Capacity};
-use crate::sharing::{Departure, TURN, Ticket, Turn};
+use crate::sharing::rules::capacity::{ByCounter, Candidate, Capacity};
+use crate::sharing::{Demand, Departure, TURN, Ticket, Turn};
+
+/// A new turn of a ticket; `None` if it can never fit. With a share or a saving, it has chosen its reservations.
+type Change<'a> = (TicketNo, Option<Turn>, Cow<'a, Demand>);
 
 impl Ledger {
     /// Notes that a license's queue must be served. At a site, all pools of its allotment share the amounts.
@@ -52,65 +56,69 @@ impl Ledger {
             return self.refuse_tickets(Actor::System, license, None);
         }
         let seq = self.meta.seq;
-        for (no, turn) in self.next_turns(terms) {
+        let owned = |(no, turn, demand): Change<'_>| (no, turn, demand.has_choice().then(|| demand.into_owned()));
+        for (no, turn, placed) in self.next_turns(terms).into_iter().map(owned).collect::<Vec<_>>() {
             let Some(turn) = turn else {
                 self.end_ticket(Actor::System, no, Departure::Refused);
                 continue;
             };
             self.sharing.queues.edit(no, |ticket| {
                 ticket.turn = turn;
+                if let Some(placed) = placed {
+                    ticket.demand = placed;
+                }
                 ticket.saved_since = ticket.saved_since.or((turn == Turn::Saving).then_some(seq));
             });
         }
     }
 
-    /// The tickets whose turn changes; `None` for one that can never fit.
-    fn next_turns(&self, terms: Terms<'_>) -> Vec<(TicketNo, Option<Turn>)> {
+    /// The tickets whose turn changes.
+    fn next_turns<'a>(&'a self, terms: Terms<'a>) -> Vec<Change<'a>> {
         let license = terms.license.id;
         let (mut capacity, kept) = self.kept_shares(terms);
         let empty = LazyCell::new(|| Capacity::empty(self, terms, self.sharing.rulebooks.of(license)));
-        let most = LazyCell::new(|| empty.free(None));
         let reach = LazyCell::new(|| Capacity::within_reach(self, terms));
-        let mut blocking_ticket: Option<(Candidate<'_>, Seq)> = None;
-        let (mut free, mut beside_blocking) = (capacity.free(None), capacity.free(None));
+        let mut saving: Option<(&Ticket, Cow<'_, Demand>)> = None;
+        let [most, mut free, mut beside_blocking] = <[ByCounter; 3]>::default();
         let mut changes = Vec::new();
         let waits = |ticket: &&Ticket| ticket.turn != Turn::Missed && !kept.contains(&ticket.no);
         for ticket in self.sharing.queues.of(license).filter(waits) {
             let candidate = Candidate::from(ticket);
-            let binding =
-                blocking_ticket.filter(|(_, since)| !self.continues_from_before(license, candidate, Some(*since)));
-            let blocks_next = blocking_ticket.is_none() && ticket.patient_until.is_none();
+            let binding = saving.as_ref().and_then(|(blocking, demand)| {
+                let since = blocking.saved_since.or(Some(self.meta.seq));
+                let passes = self.continues_from_before(license, candidate, None, since);
+                (!passes).then(|| Candidate::from(*blocking).with(demand))
+            });
+            let blocks_next = saving.is_none() && ticket.patient_until.is_none();
             let may_save = || {
                 blocks_next
                     && self.check_holder_limit(terms, self.claim_of(ticket)).is_ok()
-                    && reach.check(candidate, None).is_ok()
+                    && reach.fit(candidate, None).is_ok()
             };
-            let is_short =
-                !blocks_next && capacity.lacks(if binding.is_some() { &beside_blocking } else { &free }, candidate);
-            let turn = match (!is_short)
-                .then(|| capacity.check(candidate, binding.map(|(blocking_ticket, _)| blocking_ticket)))
-            {
-                Some(Ok(())) if self.check_ticket_seat(terms, &capacity, ticket).is_ok() => {
-                    capacity.set_aside(candidate);
+            let known = if binding.is_some() { &beside_blocking } else { &free };
+            let is_short = !blocks_next && capacity.lacks(known, candidate, binding);
+            let mut demand = Cow::Borrowed(&ticket.demand);
+            let turn = match (!is_short).then(|| capacity.fit(candidate, binding)) {
+                Some(Ok(placed)) if self.check_ticket_seat(terms, &capacity, ticket).is_ok() => {
+                    demand = placed;
+                    capacity.set_aside(candidate.with(&demand));
                     Some(Turn::Ready {
                         until: self.meta.session_time.after(TURN),
                     })
                 }
                 None | Some(Err(_)) if !empty.is_possible(&most, candidate) => None,
                 Some(Err(Rejection::UnitLimitReached { .. })) if may_save() => {
-                    blocking_ticket = Some((candidate, ticket.saved_since.unwrap_or(self.meta.seq)));
+                    demand = capacity.placed(candidate, None);
+                    saving = Some((ticket, demand.clone()));
                     Some(Turn::Saving)
                 }
                 None | Some(_) => Some(Turn::Waiting),
             };
             if matches!(turn, Some(Turn::Ready { .. } | Turn::Saving)) {
-                (free, beside_blocking) = (
-                    capacity.free(None),
-                    capacity.free(blocking_ticket.map(|(blocking_ticket, _)| blocking_ticket)),
-                );
+                (free, beside_blocking) = Default::default();
             }
-            if turn != Some(ticket.turn) {
-                changes.push((ticket.no, turn));
+            if turn != Some(ticket.turn) || matches!(&demand, Cow::Owned(placed) if *placed != ticket.demand) {
+                changes.push((ticket.no, turn, demand));
             }
         }
         changes

@@ -88,6 +88,18 @@ impl Ledger {
         self.place_after_serving(no)
     }
 
+    /// Gives a ticket no turn until its client asks again. It keeps its place. A saving stays, because a proxy may have cut
+    /// the connection, and smaller jobs would take what was saved.
+    pub(crate) fn pass_over_ticket(&mut self, no: TicketNo) -> Outcome {
+        if self
+            .settled_ticket(no)
+            .is_some_and(|ticket| ticket.turn == Turn::Waiting)
+        {
+            self.sharing.queues.edit(no, |ticket| ticket.turn = Turn::Missed);
+        }
+        Outcome::Done
+    }
+
     /// Ends a ticket for its client. Ending it again changes nothing and is not an error.
     pub(crate) fn leave_queue(&mut self, actor: Actor, no: TicketNo) -> Outcome {
         let by_this = self.settled_ticket(no).is_some();

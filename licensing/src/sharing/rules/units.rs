@@ -6,44 +6,53 @@ use crate::id::{AdditionNo, LicenseId};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{check_version, not_allowed};
-use crate::sharing::rules::demand::{validate_counts, validate_name};
+use crate::sharing::rules::demand::{listed, validate_counts, validate_name};
 use crate::sharing::{
-    ADDITIONS_MAX, Addition, COUNT_MAX, ChangeUnits, Counts, FEATURES_MAX, LicenseUnits, UNITS_MAX, UnitChange,
-    UnitTerms,
+    ADDITIONS_MAX, Addition, COUNT_MAX, ChangeUnits, Counts, LicenseUnits, UNITS_MAX, UnitChange, UnitLimits, UnitTerms,
 };
 
 use crate::validate::{self, invalid};
+use crate::version::Feature;
 
 impl UnitTerms {
     /// Rejects values beyond their limits, and names that refer to nothing.
-    pub fn validate(&self) -> Result<(), Rejection> {
+    pub fn validate(&self, limits: UnitLimits) -> Result<(), Rejection> {
+        let (units_max, features_max) = match limits {
+            UnitLimits::Few => (16, 64),
+            UnitLimits::Many => (UNITS_MAX, UNITS_MAX),
+        };
         for (field, count, most) in [
-            ("units", self.units.len(), UNITS_MAX),
-            ("counted_features", self.features.len(), FEATURES_MAX),
+            ("units", self.units.len(), units_max),
+            ("counted_features", self.features.len(), features_max),
         ] {
             if count > most {
                 return Err(invalid(field, format!("give at most {most}, not {count}")));
             }
         }
         for (name, unit) in &self.units {
-            validate_name("units", name)?;
+            validate_name("units", name, limits)?;
             validate::count(&format!("units.{name}.amount"), unit.amount, 0..=COUNT_MAX)?;
         }
         for (name, feature) in &self.features {
-            validate_name("counted_features", name)?;
+            validate_name("counted_features", name, limits)?;
             let field = format!("counted_features.{name}");
             if self.units.contains_key(name) {
                 return Err(invalid(&field, "a unit has this name; choose another".to_owned()));
             }
-            self.check_unit(&format!("{field}.unit"), &feature.unit)?;
+            self.check_unit(&format!("{field}.unit"), &feature.unit, limits)?;
             validate::count(&format!("{field}.cost"), feature.cost, 1..=COUNT_MAX)?;
         }
-        validate::optional(self.default_use.as_ref(), |named| self.validate_default(named))
+        validate::optional(self.default_use.as_ref(), |named| self.validate_default(named, limits))
     }
 
-    fn validate_default(&self, named: &Counts) -> Result<(), Rejection> {
+    /// Whether they are valid only with [`UnitLimits::Many`].
+    pub fn are_many(&self) -> bool {
+        self.validate(UnitLimits::Few).is_err() && self.validate(UnitLimits::Many).is_ok()
+    }
+
+    fn validate_default(&self, named: &Counts, limits: UnitLimits) -> Result<(), Rejection> {
         let refuse = |problem| invalid("default_use", problem);
-        validate_counts("default_use", named)?;
+        validate_counts("default_use", named, limits)?;
         if self.units.is_empty() {
             return Err(refuse("only a plan with units has a default use".to_owned()));
         }
@@ -64,22 +73,25 @@ impl UnitTerms {
     }
 
     /// Rejects a name that is no unit of the plan.
-    pub(crate) fn check_unit(&self, field: &str, name: &str) -> Result<(), Rejection> {
+    pub(crate) fn check_unit(&self, field: &str, name: &str, limits: UnitLimits) -> Result<(), Rejection> {
         if self.units.contains_key(name) {
             return Ok(());
         }
-        validate_name(field, name)?;
-        let known: Vec<&str> = self.units.keys().map(|name| &**name).collect();
-        let known = if known.is_empty() {
-            "none".to_owned()
-        } else {
-            known.join(", ")
-        };
+        validate_name(field, name, limits)?;
+        let known = listed(self.units.keys().map(|name| &**name));
         Err(invalid(field, format!("the plan has no unit `{name}`; it has {known}")))
     }
 }
 
 impl Ledger {
+    pub fn unit_limits(&self) -> UnitLimits {
+        if self.supports(Feature::ManyUnits) {
+            UnitLimits::Many
+        } else {
+            UnitLimits::Few
+        }
+    }
+
     pub(crate) fn change_units(&mut self, change: &ChangeUnits) -> Result<Outcome, Rejection> {
         let license = self.standing_license(change.license)?;
         check_version(Kind::License, change.if_version, license.version)?;
@@ -89,14 +101,14 @@ impl Ledger {
             UnitChange::Own(amounts) => {
                 row.own.retain(|name, _| terms.units.contains_key(name));
                 for (name, amount) in amounts {
-                    terms.check_unit("own", name)?;
+                    terms.check_unit("own", name, self.unit_limits())?;
                     validate::count(&format!("own.{name}"), amount.unwrap_or(0), 0..=COUNT_MAX)?;
                     row.own.remove(name);
                     row.own.extend(amount.map(|amount| (Arc::clone(name), amount)));
                 }
             }
             UnitChange::Add { unit, count, until } => {
-                terms.check_unit("unit", unit)?;
+                terms.check_unit("unit", unit, self.unit_limits())?;
                 validate::count("count", *count, 1..=COUNT_MAX)?;
                 validate::future("until", *until, self.meta.at)?;
                 if row.additions.len() >= ADDITIONS_MAX {

@@ -162,7 +162,8 @@ fn first_due(due: &BTreeSet<(SessionTime, TicketNo)>, now: SessionTime) -> Optio
 }
 
 fn sums(ticket: &Ticket) -> u32 {
-    count(ticket.demand.charges.iter().flat_map(Bucket::of).count())
+    let charges = ticket.demand.charges.iter();
+    count(charges.map(|charge| Bucket::of(charge).count().max(1)).sum())
 }
 
 fn count(tickets: usize) -> u32 {

@@ -19,15 +19,23 @@ pub(crate) enum Bucket {
 impl Bucket {
     /// The buckets that count a charge.
     pub(crate) fn of(charge: &Charge) -> impl Iterator<Item = Self> {
-        let total = Self::Total(charge.counter.clone());
-        let reserve = charge.reserve.map(Self::Rule);
-        std::iter::once(total).chain(reserve).chain(Self::maxima_of(charge))
+        let total = charge.takes_amount().then(|| Self::Total(charge.counter.clone()));
+        let reserve = charge.reserve.filter(|_| charge.count > 0).map(Self::Rule);
+        total.into_iter().chain(reserve).chain(Self::maxima_of(charge))
     }
 
     /// Those of them that a maximum limits.
     pub(crate) fn maxima_of(charge: &Charge) -> impl Iterator<Item = Self> {
         let each = charge.each.clone().map(|(rule, value)| Self::Each(rule, value));
         charge.maximum.map(Self::Rule).into_iter().chain(each)
+    }
+
+    pub(crate) fn counts(&self, charge: &Charge) -> bool {
+        match self {
+            Self::Total(counter) => charge.counter == *counter,
+            Self::Rule(rule) => charge.count > 0 && [charge.reserve, charge.maximum].contains(&Some(*rule)),
+            Self::Each(rule, value) => charge.each.as_ref().is_some_and(|(own, of)| (own, of) == (rule, value)),
+        }
     }
 
     pub(crate) const fn rule(&self) -> Option<RuleKey> {

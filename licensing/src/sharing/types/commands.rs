@@ -6,7 +6,55 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::id::{AdditionNo, LicenseId};
+use crate::sharing::Rules;
 use crate::time::At;
+
+/// Replace the rules of a license, with their settings.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PutRules {
+    pub license: LicenseId,
+    /// The version of the rules that the caller read; the command is rejected if it has changed.
+    pub if_version: Option<u32>,
+    pub rules: Arc<Rules>,
+    /// Whether every matching maximum and reservation applies.
+    pub combine: bool,
+    /// Whether a holder of the key sees who uses the license.
+    pub shows_names: bool,
+    /// For the audit log, which does not keep the rules.
+    pub changes: RuleChanges,
+}
+
+/// How many rules and groups a command changes.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RuleChanges {
+    pub added: u32,
+    /// Those with another number, and an `allow` that becomes a `deny`.
+    pub changed: u32,
+    pub removed: u32,
+    /// Those that are new, gone or have other members.
+    pub groups: u32,
+}
+
+impl RuleChanges {
+    pub fn between(old: &Rules, new: &Rules) -> Self {
+        let effects =
+            |rules: &Rules| -> BTreeMap<_, _> { rules.rules.iter().map(|it| (it.key(), it.effect)).collect() };
+        let (mut before, mut changes) = (effects(old), Self::default());
+        for (key, effect) in effects(new) {
+            match before.remove(&key) {
+                None => changes.added += 1,
+                Some(earlier) => changes.changed += u32::from(earlier != effect),
+            }
+        }
+        let mut members: BTreeMap<_, _> = old.groups.iter().map(|it| (&it.name, &it.members)).collect();
+        for group in &new.groups {
+            changes.groups += u32::from(members.remove(&group.name) != Some(&group.members));
+        }
+        changes.removed = u32::try_from(before.len()).unwrap_or(u32::MAX);
+        changes.groups += u32::try_from(members.len()).unwrap_or(u32::MAX);
+        changes
+    }
+}
 
 /// Change what a license has of its units.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::footprint::text_bytes;
 use crate::id::{HolderKey, LicenseId, SessionNo};
-use crate::sharing::{Counting, Facts, RuleKey};
+use crate::sharing::{Counting, Facts, NAMES_MAX, RuleKey};
 use crate::time::At;
 
 // The list of tables names each row by one module.
@@ -24,6 +24,9 @@ pub type Counts = BTreeMap<Arc<str>, u32>;
 pub enum Counter {
     Seats,
     Unit(Arc<str>),
+    /// Only in a charge that counts under its rules and against no amount: that of a counted feature, or one for a further
+    /// rule of the seats or the unit with this name. It is stored since cluster version 4.
+    Limit(Arc<str>),
 }
 
 impl Counter {
@@ -40,7 +43,15 @@ impl Counter {
     pub fn name(&self) -> &str {
         match self {
             Self::Seats => Self::SEATS,
-            Self::Unit(name) => name,
+            Self::Unit(name) | Self::Limit(name) => name,
+        }
+    }
+
+    /// The counter as rules and refusals name it.
+    pub(crate) fn in_rules(&self) -> Self {
+        match self {
+            Self::Limit(name) => Self::named(name),
+            other => other.clone(),
         }
     }
 }
@@ -66,6 +77,38 @@ pub struct Charge {
     pub each: Option<(RuleKey, Arc<str>)>,
 }
 
+impl Charge {
+    pub(crate) const fn new(counter: Counter, count: u32, counting: Counting) -> Self {
+        Self {
+            counter,
+            count,
+            counting,
+            reserve: None,
+            maximum: None,
+            each: None,
+        }
+    }
+
+    /// Whether it counts against an amount of the license.
+    pub(crate) const fn takes_amount(&self) -> bool {
+        !matches!(self.counter, Counter::Limit(_))
+    }
+
+    /// Whether it ends with the seat.
+    pub(crate) fn is_of_seat(&self) -> bool {
+        self.counter.name() == Counter::SEATS
+    }
+
+    /// Whether it is one of several reservations that this counter may use. Its count is what it takes from that one.
+    pub(crate) fn is_part_of(&self, counter: &Counter) -> bool {
+        self.is_part() && self.counter.name() == counter.name()
+    }
+
+    pub(crate) const fn is_part(&self) -> bool {
+        !self.takes_amount() && self.reserve.is_some()
+    }
+}
+
 /// Whom a request is attributed to, in lists and for chargeback.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Requester {
@@ -77,12 +120,19 @@ pub struct Requester {
     pub group: Option<Arc<str>>,
 }
 
+impl Requester {
+    /// The proven user, or else the claimed one.
+    pub fn person(&self) -> Option<&str> {
+        self.user.as_deref().or(self.system_user.as_deref())
+    }
+}
+
 /// A request with its cost. It is fixed at the grant.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Demand {
     /// The units and counted features that it named; empty for the plan's default use.
     pub named: Counts,
-    /// One for each counter, in their order.
+    /// One for each counter, in their order, and then the [limits](Counter::Limit).
     pub charges: Vec<Charge>,
     /// Higher ones are served first.
     pub priority: i8,
@@ -90,6 +140,9 @@ pub struct Demand {
 }
 
 impl Demand {
+    /// The maximum number of charges that count only under rules.
+    pub(crate) const LIMITS_MAX: usize = 32;
+
     /// The memory of a holding or a ticket with its indexes, before its charges and texts.
     const ROW_BYTES: u64 = 640;
 
@@ -109,21 +162,54 @@ impl Demand {
         Self::ROW_BYTES + self.charges.len() as u64 * Self::CHARGE_BYTES + text_bytes(texts)
     }
 
-    /// The same, before the demand is known.
-    pub(crate) fn bytes_at_most(units: usize, facts: Option<&Facts>) -> u64 {
+    /// The same, before the demand is known, on a license with so many units, and so many reservations and maxima.
+    pub(crate) fn bytes_at_most(units: usize, limits: usize, facts: Option<&Facts>) -> u64 {
+        let charges = 1 + units.min(NAMES_MAX) + limits.min(Self::LIMITS_MAX);
         let texts = facts
             .into_iter()
             .flat_map(|it| [&it.user, &it.system_user, &it.host, &it.project]);
-        Self::ROW_BYTES + (1 + units as u64) * Self::CHARGE_BYTES + text_bytes(texts.flatten())
+        Self::ROW_BYTES + charges as u64 * Self::CHARGE_BYTES + text_bytes(texts.flatten())
     }
 
     pub fn charge(&self, counter: &Counter) -> Option<&Charge> {
         self.charges.iter().find(|charge| charge.counter == *counter)
     }
 
-    /// The charges without that of the seat.
+    /// The reservations that a counter may use.
+    pub(crate) fn reservations(&self, counter: &Counter) -> impl Iterator<Item = RuleKey> {
+        let parts = self.charges.iter().filter(|charge| charge.is_part_of(counter));
+        let own = self.charge(counter).filter(|_| parts.clone().next().is_none());
+        own.into_iter().chain(parts).filter_map(|charge| charge.reserve)
+    }
+
+    /// Whether a counter may use several reservations.
+    pub(crate) fn has_choice(&self) -> bool {
+        self.charges.iter().any(Charge::is_part)
+    }
+
+    /// The demand before it has chosen among its reservations.
+    pub(crate) fn unplaced(&self) -> Self {
+        let mut unplaced = self.clone();
+        for charge in &mut unplaced.charges {
+            if charge.is_part() {
+                charge.count = 0;
+            } else if self.charges.iter().any(|part| part.is_part_of(&charge.counter)) {
+                charge.reserve = None;
+            }
+        }
+        unplaced
+    }
+
+    /// Whether they differ at most in the reservations that they have chosen.
+    pub(crate) fn asks_the_same(&self, other: &Self) -> bool {
+        self == other || (self.has_choice() && self.unplaced() == other.unplaced())
+    }
+
+    /// The charges of units.
     pub fn unit_charges(&self) -> impl Iterator<Item = &Charge> {
-        self.charges.iter().filter(|charge| charge.counter != Counter::Seats)
+        self.charges
+            .iter()
+            .filter(|charge| matches!(charge.counter, Counter::Unit(_)))
     }
 
     /// The cost by unit.

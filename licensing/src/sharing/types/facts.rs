@@ -113,15 +113,19 @@ impl Subject {
 }
 
 impl Facts {
-    /// Whether the request is any of these subjects. `in_group` answers for groups.
-    pub(crate) fn is_any(&self, subjects: &[Subject], in_group: impl Fn(&str) -> Match) -> Match {
+    /// Whether the request is any of these subjects. `in_group` answers for groups. With `short_hosts`, `n1` also names
+    /// `n1.corp.example`.
+    pub(crate) fn is_any(&self, subjects: &[Subject], short_hosts: bool, in_group: impl Fn(&str) -> Match) -> Match {
         let like = |fact: &Option<Arc<str>>, pattern| Match::of(fact.as_deref(), |text| is_like(text, pattern));
         let answers = subjects.iter().map(|subject| match subject {
             Subject::User(pattern) => like(&self.user, pattern),
             Subject::Group(name) => in_group(name),
             Subject::Network(network) => Match::of(self.address, |address| network.contains(address)),
             Subject::SystemUser(pattern) => like(&self.system_user, pattern),
-            Subject::Host(pattern) => like(&self.host, pattern),
+            Subject::Host(pattern) => Match::of(self.host.as_deref(), |host| {
+                let short = host.split_once('.').filter(|_| short_hosts);
+                is_like(host, pattern) || short.is_some_and(|(short, _)| is_like(short, pattern))
+            }),
             Subject::Project(pattern) => like(&self.project, pattern),
         });
         answers.max().unwrap_or(Match::No)

@@ -18,7 +18,7 @@ pub const TICKETS_MAX: u32 = 2_000;
 /// tickets fit that name up to five units, and 700 that name sixteen.
 pub const QUEUE_SUMS_MAX: u32 = 12_000;
 
-/// The maximum number of tickets of a holder, unless its plan allows it fewer sessions.
+/// The maximum number of tickets of one user of a holder, unless its plan allows it fewer sessions.
 pub const TICKETS_PER_HOLDER_MAX: u32 = 256;
 
 /// How long a share stays set aside for its ticket.

@@ -1,6 +1,7 @@
-//! The rules of a license's administrator. For each counter and kind of effect, the first matching rule decides.
+//! The rules of a license's administrator. For each counter and kind of effect, the first matching rule decides,
+//! unless the rules combine: then every matching maximum applies, and every matching reservation can be used.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -92,7 +93,7 @@ pub enum Effect {
 }
 
 /// What a maximum for each counts by.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Per {
     User,
     SystemUser,
@@ -132,6 +133,18 @@ impl Effect {
         }
     }
 
+    /// Whether later rules of its kind apply too, if the rules combine.
+    pub(crate) const fn combines(self) -> bool {
+        matches!(self, Self::Reserve(_) | Self::Maximum(_))
+    }
+
+    const fn per(self) -> Option<Per> {
+        match self {
+            Self::MaximumEach(_, per) => Some(per),
+            _ => None,
+        }
+    }
+
     /// Whether its rule matches a request that lacks a fact, so that withholding one gains nothing.
     const fn applies_in_doubt(self) -> bool {
         matches!(self, Self::Deny | Self::Maximum(_) | Self::MaximumEach(..))
@@ -144,12 +157,18 @@ impl Effect {
 pub struct RuleKey([u8; 12]);
 
 impl Rule {
+    /// What it decides. Of the rules with one question, the first hides the others.
+    pub(crate) fn question(&self, combine: bool) -> (u8, Option<Per>, &Counter) {
+        (self.effect.kind(), self.effect.per().filter(|_| combine), &self.counter)
+    }
+
     pub fn key(&self) -> RuleKey {
-        let per = match self.effect {
-            Effect::MaximumEach(_, per) => Some(per),
-            _ => None,
-        };
-        let hash = Sha256::digest(encode(&(self.effect.kind(), per, &self.counter, &self.subjects)));
+        let hash = Sha256::digest(encode(&(
+            self.effect.kind(),
+            self.effect.per(),
+            &self.counter,
+            &self.subjects,
+        )));
         RuleKey(std::array::from_fn(|place| hash[place]))
     }
 }
@@ -175,25 +194,27 @@ pub struct Ruling<'a> {
 
 impl Rules {
     /// The rules that decide for a request. `uses` says whether it uses a counter.
-    pub fn ruling(&self, facts: &Facts, uses: impl Fn(&Counter) -> bool) -> Ruling<'_> {
+    pub fn ruling(&self, facts: &Facts, combine: bool, uses: impl Fn(&Counter) -> bool) -> Ruling<'_> {
         let in_group = |group: &Group| match &group.members {
-            Some(members) => facts.is_any(members, |_| Match::No),
+            Some(members) => facts.is_any(members, combine, |_| Match::No),
             None => Match::of(facts.groups.as_ref(), |claimed| claimed.contains(&group.name)),
         };
         let groups: BTreeMap<&str, Match> = self.groups.iter().map(|it| (&*it.name, in_group(it))).collect();
         let in_group = |name: &str| groups.get(name).copied().unwrap_or(Match::No);
-        let mut met: Vec<Met<'_>> = Vec::new();
+        let (mut met, mut decided, mut doubted) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
         for (position, rule) in (1..).zip(&self.rules).filter(|(_, rule)| uses(&rule.counter)) {
-            let decides = |earlier: &Met<'_>| {
-                earlier.rule.effect.kind() == rule.effect.kind() && earlier.rule.counter == rule.counter
-            };
+            let question = rule.question(combine);
             let answer = match &rule.subjects {
-                _ if met.iter().any(decides) => continue,
-                Some(subjects) => facts.is_any(subjects, in_group),
+                _ if decided.contains(&question) => continue,
+                Some(subjects) => facts.is_any(subjects, combine, in_group),
                 None => Match::Yes,
             };
-            let is_by_missing_fact = answer == Match::Unknown && rule.effect.applies_in_doubt();
+            // A request without a project must not count under the maximum of every project.
+            let is_by_missing_fact =
+                answer == Match::Unknown && rule.effect.applies_in_doubt() && doubted.insert(question);
             if answer == Match::Yes || is_by_missing_fact {
+                let leaves_open = rule.effect.combines() || (is_by_missing_fact && rule.effect != Effect::Deny);
+                decided.extend((!combine || !leaves_open).then_some(question));
                 met.push(Met {
                     position,
                     rule,

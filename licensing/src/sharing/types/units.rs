@@ -9,24 +9,46 @@ use crate::id::{AdditionNo, LicenseId};
 use crate::sharing::{Counter, Counts};
 use crate::time::At;
 
-/// The maximum number of units of a plan, and of names in a request.
-pub const UNITS_MAX: usize = 16;
-/// The maximum number of counted features of a plan.
-pub const FEATURES_MAX: usize = 64;
+/// The maximum number of names in a request.
+pub const NAMES_MAX: usize = 16;
+/// The maximum number of units of a plan, and that of its counted features.
+pub const UNITS_MAX: usize = 512;
 /// The maximum number of current additions of a license.
 pub const ADDITIONS_MAX: usize = 64;
 /// The largest amount, cost and count.
 pub const COUNT_MAX: u32 = 1_000_000_000;
 /// The maximum length of the name of a unit or a counted feature.
-pub const NAME_CHARS_MAX: usize = 32;
+pub const NAME_CHARS_MAX: usize = 40;
 
-/// Whether a unit or a counted feature can have this name.
+/// What [`is_unit_name`] accepts.
+pub const NAME_FORM: &str =
+    "a name has 1 to 40 of a-z 0-9 _ - . / and +, begins with a letter or a digit and is not `seats`, such as cores";
+
+/// Whether a unit or a counted feature can have this name. The API writes names in lower case.
 pub fn is_unit_name(name: &str) -> bool {
-    let is_name_byte = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || matches!(byte, b'_' | b'-');
-    name.starts_with(|first: char| first.is_ascii_lowercase())
+    let is_letter_or_digit = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
+    name.bytes().next().is_some_and(is_letter_or_digit)
         && name.len() <= NAME_CHARS_MAX
-        && name.bytes().all(is_name_byte)
+        && name
+            .bytes()
+            .all(|byte| is_letter_or_digit(byte) || b"_-./+".contains(&byte))
         && name != Counter::SEATS
+}
+
+/// Whether the servers and SDKs of release 0.3.0 accept this name.
+pub fn is_simple_name(name: &str) -> bool {
+    is_unit_name(name)
+        && name.len() <= 32
+        && name.starts_with(|first: char| first.is_ascii_lowercase())
+        && !name.contains(['.', '/', '+'])
+}
+
+/// The limits of a plan's units at a cluster version.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum UnitLimits {
+    /// Those of release 0.3.0: 16 units, 64 counted features, and [simple names](is_simple_name).
+    Few,
+    Many,
 }
 
 /// How the sessions of one holder combine.
@@ -64,6 +86,11 @@ pub struct UnitTerms {
 }
 
 impl UnitTerms {
+    /// The names of the units, then those of the counted features.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.units.keys().chain(self.features.keys()).map(|name| &**name)
+    }
+
     /// The cost of units and counted features by unit, or the first name that the plan does not have.
     pub fn cost<'a>(&self, named: &'a Counts) -> Result<Counts, &'a str> {
         let mut cost = Counts::new();

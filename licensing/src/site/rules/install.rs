@@ -18,7 +18,6 @@ use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
 use crate::reject::not_allowed;
 use crate::seat::EndCause;
-use crate::sharing::UnitTerms;
 use crate::site::{Allotment, GrantedLicense, GrantedTerms, NOT_GRANTED, Named, PutGrant, Site};
 use crate::time::At;
 use crate::validate;
@@ -68,7 +67,9 @@ impl Ledger {
         for granted in &grant.licenses {
             granted.validate_settings()?;
             self.check_granted_kind(&granted.terms, granted.settings.activation.as_ref())?;
-            validate::optional(granted.settings.units.as_ref(), UnitTerms::validate)?;
+            validate::optional(granted.settings.units.as_ref(), |units| {
+                units.validate(self.unit_limits())
+            })?;
             granted.settings.check_units_are_floating()?;
         }
         // Nothing is rejected from here on. Without the row, the old grant does not restrict the changes.

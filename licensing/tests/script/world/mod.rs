@@ -87,7 +87,7 @@ impl World {
             "grant" => self.grant(words),
             "back-up" | "restore" => self.copy(words),
             "take" => self.take(words),
-            "keep" | "leave" | "restart-turns" => self.about_ticket(words),
+            "keep" | "leave" | "disconnect" | "restart-turns" => self.about_ticket(words),
             "queue" => self.queue(),
             "level" => self.level(words),
             "heartbeat" => self.heartbeat(words),

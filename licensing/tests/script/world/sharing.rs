@@ -33,12 +33,13 @@ impl World {
         self.outcome(&outcome)
     }
 
-    /// `keep TICKET`, `leave TICKET` and `restart-turns`
+    /// `keep TICKET`, `leave TICKET`, `disconnect TICKET` and `restart-turns`
     pub(super) fn about_ticket(&mut self, words: &Words) -> Vec<String> {
         let ticket = || self.waiting[words.plain(1)].0;
         let command = match words.command() {
             "keep" => Command::KeepTicket { ticket: ticket() },
             "leave" => Command::LeaveQueue { ticket: ticket() },
+            "disconnect" => Command::PassOverTicket { ticket: ticket() },
             _ => Command::RestartTurns,
         };
         let outcome = self.propose(Actor::Client, words, command);

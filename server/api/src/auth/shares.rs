@@ -152,7 +152,12 @@ impl Api {
 
     /// The same for a read of what a license's queue has set aside.
     pub async fn begin_queue_read(&self, license: LicenseId) -> Option<Work> {
-        let steps = self.cluster().ledger(|ledger| ledger.queue_work(license));
+        self.begin_read(license, self.cluster().ledger(|ledger| ledger.queue_work(license)))
+            .await
+    }
+
+    /// The same for a read of so many steps.
+    pub async fn begin_read(&self, license: LicenseId, steps: u32) -> Option<Work> {
         self.0.shares.workloads.begin(license, steps).await
     }
 

@@ -6,13 +6,13 @@ use std::fmt;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-use licensing::sharing::{COUNT_MAX, Counts, FEATURES_MAX, UNITS_MAX, is_unit_name};
+use licensing::sharing::{COUNT_MAX, Counts, NAME_FORM, NAMES_MAX, UNITS_MAX, is_unit_name};
 use serde::de::{Error, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
 use utoipa::{PartialSchema, ToSchema};
 
-/// Parses an object by name. A name that is given twice is an error.
+/// Parses an object by name. Case is ignored, and a name that is given twice is an error.
 pub fn by_name<'de, D, T>(deserializer: D) -> Result<BTreeMap<Arc<str>, T>, D::Error>
 where
     D: Deserializer<'de>,
@@ -29,17 +29,16 @@ where
 
         fn visit_map<A: MapAccess<'de>>(self, mut members: A) -> Result<Self::Value, A::Error> {
             let mut read = BTreeMap::new();
-            while let Some(name) = members.next_key::<String>()? {
+            while let Some(mut name) = members.next_key::<String>()? {
+                name.make_ascii_lowercase();
                 if !is_unit_name(&name) {
-                    return Err(A::Error::custom(
-                        "a name has 1 to 32 of a-z 0-9 _ and -, begins with a letter and is not `seats`, such as cores",
-                    ));
+                    return Err(A::Error::custom(NAME_FORM));
                 }
                 if read.insert(name.as_str().into(), members.next_value()?).is_some() {
                     return Err(A::Error::custom(format!("{name} is given twice; send it once")));
                 }
-                if read.len() > FEATURES_MAX {
-                    return Err(A::Error::custom("too many names"));
+                if read.len() > UNITS_MAX {
+                    return Err(A::Error::custom(format!("name at most {UNITS_MAX}")));
                 }
             }
             Ok(read)
@@ -68,9 +67,9 @@ impl Serialize for CountsBody {
 impl<'de> Deserialize<'de> for CountsBody {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let counts: Counts = by_name(deserializer)?;
-        if counts.len() > UNITS_MAX {
+        if counts.len() > NAMES_MAX {
             return Err(D::Error::custom(format!(
-                "name at most {UNITS_MAX}, not {}",
+                "name at most {NAMES_MAX}, not {}",
                 counts.len()
             )));
         }

@@ -11,7 +11,7 @@ use crate::counting::units;
 fn so_many(number: u32, counter: &Counter) -> String {
     match counter {
         Counter::Seats => count(number, "seat"),
-        Counter::Unit(unit) => units(number.into(), unit),
+        Counter::Unit(unit) | Counter::Limit(unit) => units(number.into(), unit),
     }
 }
 
@@ -29,7 +29,7 @@ pub(super) fn unit_limit(counter: &Counter, wanted: u32, (limit, in_use): (u32, 
             Code::SeatLimitReached,
             format!("No seat is free for you. {state} Try again later."),
         ),
-        Counter::Unit(unit) => (
+        Counter::Unit(unit) | Counter::Limit(unit) => (
             Code::UnitLimitReached,
             format!("Not enough {unit} are free: this needs {wanted}. {state} Try again later, or use fewer."),
         ),
@@ -52,7 +52,7 @@ pub(super) fn rule_limit(rule: u32, counter: &Counter, wanted: u32, (limit, in_u
 pub(super) fn denied(rule: u32, counter: &Counter) -> ApiError {
     let what = match counter {
         Counter::Seats => "it",
-        Counter::Unit(unit) => unit,
+        Counter::Unit(unit) | Counter::Limit(unit) => unit,
     };
     let detail =
         format!("Rule {rule} of this license does not allow you to use {what}. Ask your license administrator.");
@@ -65,7 +65,7 @@ pub(super) fn too_large(counter: &Counter, wanted: u32, most: u32, rule: Option<
     let why = match (rule, counter) {
         (Some(rule), _) => format!("rule {rule} of the license allows you at most {most}"),
         (None, Counter::Seats) => "all seats of the license are reserved for others".to_owned(),
-        (None, Counter::Unit(_)) => format!("the license can give you at most {most}"),
+        (None, Counter::Unit(_) | Counter::Limit(_)) => format!("the license can give you at most {most}"),
     };
     let advice = if most == 0 { "Ask" } else { "Use fewer, or ask" };
     let detail = format!(

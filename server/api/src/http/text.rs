@@ -70,6 +70,10 @@ fn compact(character: char) -> bool {
     character.is_ascii_alphanumeric() || matches!(character, '_' | '.' | '-')
 }
 
+fn of_unit(character: char) -> bool {
+    compact(character) || matches!(character, '/' | '+')
+}
+
 fn scope(character: char) -> bool {
     visible(character) && !matches!(character, '"' | '\\')
 }
@@ -295,9 +299,23 @@ text!(
     RuleValue: 1..=255, trimmed, is_readable, READABLE, "1 to 255 characters without control characters"
 );
 text!(
-    /// The name of a unit or of a counted feature, such as `cores`.
-    UnitName: 1..=32, name, plain, r"^\s*[A-Za-z0-9_-]+\s*$", "1 to 32 of a-z 0-9 _ and -"
+    /// The name of a unit or of a counted feature, such as `cores`. Case is ignored.
+    UnitName: 1..=40, name, of_unit, r"^\s*[A-Za-z0-9_./+-]+\s*$", "1 to 40 of A-Z a-z 0-9 _ - . / and +"
 );
+
+impl UnitName {
+    /// The name as the ledger has it.
+    pub fn stored(&self) -> std::sync::Arc<str> {
+        self.to_ascii_lowercase().into()
+    }
+}
+
+/// A text with composed accents, and with decomposed ones as some systems write them.
+pub fn accent_forms(text: &str) -> [String; 2] {
+    let composed = icu_normalizer::ComposingNormalizerBorrowed::new_nfc().normalize(text);
+    let decomposed = icu_normalizer::DecomposingNormalizerBorrowed::new_nfd().normalize(text);
+    [composed.into_owned(), decomposed.into_owned()]
+}
 text!(
     /// A PKCE code challenge: the SHA-256 hash of the verifier in base64url (RFC 7636).
     Challenge: 43..=43, exact, plain, "^[A-Za-z0-9_-]*$", "a SHA-256 in base64url: 43 of A-Z a-z 0-9 _ -"

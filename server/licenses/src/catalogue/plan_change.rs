@@ -4,6 +4,7 @@ use licensing::activation::ActivationTerms;
 use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanSettings, PlanTerms};
 use licensing::outcome::Rejection;
 use licensing::seat::heartbeat_max;
+use licensing::sharing::UnitLimits;
 use licensing::time::Span;
 use usher_api::http::resource::Edit;
 
@@ -46,7 +47,7 @@ impl PlanFields {
     pub fn settings(&self, units: &UnitsChange<'_>, before: &PlanSettings) -> Result<PlanSettings, Rejection> {
         let activation = self.activation(before.activation)?;
         let units = units.apply(&before.units.clone().unwrap_or_default());
-        units.validate()?;
+        units.validate(UnitLimits::Many)?;
         let settings = PlanSettings {
             activation,
             units: Some(units).filter(|terms| !terms.units.is_empty()),

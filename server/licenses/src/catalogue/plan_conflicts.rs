@@ -3,6 +3,7 @@
 use licensing::catalogue::{OfflineMode, Plan};
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
+use licensing::sharing::{UnitTerms, is_simple_name};
 use serde_json::{Map, Value};
 use usher_api::FieldError;
 use usher_api::counting::LicenseKind;
@@ -87,6 +88,15 @@ impl Given {
                 .is_some_and(|units| units.default_use.is_none()),
         );
         let is_trial = settings.activation.is_some_and(|terms| terms.trial.is_some());
+        let has_new_names = |field: &str| {
+            let is_in_field = |units: &UnitTerms, name: &str| units.units.contains_key(name) == (field == "units");
+            let mut units = settings.units.iter();
+            units.any(|units| {
+                units
+                    .names()
+                    .any(|name| !is_simple_name(name) && is_in_field(units, name))
+            })
+        };
         let problem = |field: &str| {
             Some(match settings.activation {
                 Some(_) if OF_SESSIONS.contains(&field) => {
@@ -102,6 +112,9 @@ impl Given {
                 }
                 None if field == "units" && needs_use && !is_new => {
                     "refuses every start that names no units; give `default_use` if applications do not name them yet"
+                }
+                None if matches!(field, "units" | "counted_features") && has_new_names(field) => {
+                    "has a name that SDKs before 0.4.0 cannot send; they need 1 to 32 of a-z, 0-9, _ and -, beginning with a letter"
                 }
                 _ => return None,
             })

@@ -141,7 +141,7 @@ impl UnitsChange<'_> {
             },
         };
         let feature = |it: &NewCountedFeature| sharing::CountedFeature {
-            unit: it.unit.clone().into(),
+            unit: it.unit.stored(),
             cost: it.cost,
         };
         let units = self.units.map_or_else(|| before.units.clone(), |units| units.map(unit));

@@ -531,6 +531,13 @@ fn checked_changes(
         let is_kind = matches!(setting, PlanSetting::Activation(_));
         api.require(setting.needs(), if is_kind { "seat" } else { setting.name() })?;
     }
+    if after
+        .units
+        .as_ref()
+        .is_some_and(licensing::sharing::UnitTerms::are_many)
+    {
+        api.require(Feature::ManyUnits, "units")?;
+    }
     if changes.len() > 1 && !api.cluster().ledger(|ledger| ledger.supports(Feature::SettingLists)) {
         return Err(ApiError::field(
             "seat",

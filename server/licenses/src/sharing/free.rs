@@ -1,14 +1,15 @@
 //! Counts how much of a unit is free, for a job scheduler.
 //!
 //! Its token is derived from the license and its current key. It is stored nowhere, works for no other call, and ends
-//! when the key is replaced.
+//! with that key.
 
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::catalogue::{License, LicenseStatus};
-use licensing::id::{LicenseId, decode_base32, prefixed_base32};
+use licensing::id::{LicenseId, SecretHash, decode_base32, prefixed_base32};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
+use licensing::sharing::{Counter, UnitTerms, listed};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -18,18 +19,19 @@ use usher_api::http::extract::{InPath, Json, MaybeJson};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::request_body::Nothing;
-use usher_api::http::text::{Handle, UnitName};
+use usher_api::http::text::{Handle, RuleValue, UnitName};
 use utoipa::ToSchema;
 
+use super::facts;
 use crate::licenses::view::named;
 
 const PREFIX: &str = "free_";
 
 /// The license's id, then a MAC.
-fn token_of(api: &Api, license: &License) -> String {
+fn token_of(api: &Api, license: &License, key: &SecretHash) -> String {
     let mac = api
         .lookup()
-        .derive("free token", license.key.as_bytes(), &license.id.to_string());
+        .derive("free token", key.as_bytes(), &license.id.to_string());
     let mut bytes = [0; 32];
     bytes[..16].copy_from_slice(license.id.as_bytes());
     bytes[16..].copy_from_slice(&mac[..16]);
@@ -41,13 +43,16 @@ fn license_of<'a>(api: &Api, ledger: &'a Ledger, token: &str) -> Option<&'a Lice
     let license = ledger.license(LicenseId::from_bytes(*bytes.first_chunk()?))?;
     // Comparing keyed hashes reveals nothing by its duration.
     let hash = |token: &str| api.lookup().api_token(token);
-    (hash(token) == hash(&token_of(api, license))).then_some(license)
+    let previous = ledger.previous_key(license.id).map(|previous| previous.key);
+    let mut keys = previous.into_iter().chain([license.key]);
+    keys.any(|key| hash(token) == hash(&token_of(api, license, &key)))
+        .then_some(license)
 }
 
 /// A token that can only count what is free of one license.
 #[derive(Serialize, ToSchema)]
 pub(super) struct FreeToken {
-    /// It works until the license's key is replaced.
+    /// It works as long as the license's present key.
     token: String,
 }
 
@@ -65,7 +70,9 @@ pub(super) async fn get_free_token(
     _: MaybeJson<Nothing>,
 ) -> Result<Answer<FreeToken>, ApiError> {
     let id = named(&api, &caller, &text).await?;
-    let token = api.cluster().ledger(|ledger| Some(token_of(&api, ledger.license(id)?)));
+    let token = api
+        .cluster()
+        .ledger(|ledger| ledger.license(id).map(|license| token_of(&api, license, &license.key)));
     token
         .map(|token| Answer(FreeToken { token }))
         .ok_or_else(|| not_found(Kind::License))
@@ -79,58 +86,71 @@ pub(super) struct FreeRequest {
     token: Handle,
     /// A unit, a counted feature, or `seats`.
     unit: UnitName,
+    /// A group of the license's rules. What is unused of its reservations then counts as free.
+    group: Option<RuleValue>,
 }
 
 /// How much is free.
 #[derive(Debug, Serialize, ToSchema)]
-pub(super) struct Free {
+#[schema(as = Free)]
+pub(super) struct FreeCount {
     unit: String,
-    /// What a request without a reservation can get now; 0 while the license cannot be used.
+    /// What a request without a reservation, or one of the group, can get now; 0 while the license cannot be used.
     free: u32,
+    /// All that the license has now, with its additions.
+    amount: u32,
 }
 
 /// Count what is free of a unit, for a job scheduler.
 #[utoipa::path(
     post, path = "/licenses/free", tag = "seats", request_body = FreeRequest,
-    responses((status = 200, description = "The free count.", body = Free)),
+    responses((status = 200, description = "The free count.", body = FreeCount)),
     extensions(("x-errors" = json!(["TOKEN_INVALID", "RATE_LIMITED"]))),
 )]
 pub(super) async fn count_free(
     State(api): State<Api>,
     source: Source,
     request: Json<FreeRequest>,
-) -> Result<Answer<Free>, ApiError> {
-    let (token, unit) = (pasted::name(&request.value.token), &*request.value.unit);
+) -> Result<Answer<FreeCount>, ApiError> {
+    let (token, unit) = (pasted::name(&request.value.token), request.value.unit.stored());
+    let group = request.value.group.as_deref().and_then(facts::fact);
     let found = source.find_standing(&api, |ledger| license_of(&api, ledger, token).map(|license| license.id));
     let detail = "This is not the token of a license, or the license's key was replaced. Get it again with `usher \
                   license free-token`.";
     let license = found.await?.ok_or_else(|| ApiError::new(Code::TokenInvalid, detail))?;
     let _work = api.begin_queue_read(license).await;
-    let free = api.cluster().ledger(|ledger| free(ledger, license, unit))?;
-    Ok(Answer(Free {
-        unit: unit.to_owned(),
-        free,
-    }))
+    api.cluster()
+        .ledger(|ledger| free(ledger, license, &unit, group.as_deref()))
+        .map(Answer)
 }
 
-fn free(ledger: &Ledger, license: LicenseId, name: &str) -> Result<u32, ApiError> {
-    let feature = ledger.unit_terms_of(license).and_then(|terms| terms.features.get(name));
+fn free(ledger: &Ledger, license: LicenseId, name: &str, group: Option<&str>) -> Result<FreeCount, ApiError> {
+    let terms = ledger.unit_terms_of(license);
+    let feature = terms.and_then(|terms| terms.features.get(name));
     let (unit, cost) = feature.map_or((name, 1), |feature| (&*feature.unit, feature.cost));
-    let levels = ledger.levels(license);
-    let Some((_, level)) = levels.iter().find(|(counter, _)| counter.name() == unit) else {
-        let known: Vec<_> = levels.iter().map(|(counter, _)| counter.name()).collect();
+    let Some((level, of_group)) = ledger.level(license, &Counter::named(unit), group) else {
+        let known = listed(std::iter::once(Counter::SEATS).chain(terms.into_iter().flat_map(UnitTerms::names)));
         return Err(ApiError::field(
             "unit",
-            format!("the license has no unit `{name}`; it has {}", known.join(", ")),
+            format!("the license has no unit `{name}`; it has {known}"),
         ));
     };
+    let mut groups = ledger.rules(license).into_iter().flat_map(|row| &row.rules.groups);
+    if group.is_some_and(|name| !groups.any(|group| *group.name == *name)) {
+        return Err(ApiError::field("group", "the license's rules have no such group"));
+    }
     let is_usable = ledger.license(license).is_some_and(|row| {
         let end = row.expires_at.map(|end| end.after(ledger.dates(license).late));
         row.status == LicenseStatus::Active && row.starts_at <= ledger.at() && end.is_none_or(|end| end > ledger.at())
     });
-    Ok(if is_usable && !ledger.is_at_site(license) {
-        level.free / cost
+    let free = if is_usable && !ledger.is_at_site(license) {
+        level.free + of_group
     } else {
         0
+    };
+    Ok(FreeCount {
+        unit: name.to_owned(),
+        free: free / cost,
+        amount: level.amount / cost,
     })
 }

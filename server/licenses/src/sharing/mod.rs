@@ -2,11 +2,15 @@
 
 pub mod facts;
 mod free;
+mod import;
+pub mod options;
 mod queue;
 mod rule_test;
 mod rules;
 mod rules_body;
+pub mod status;
 mod units;
+mod warnings;
 
 use usher_api::Api;
 use utoipa_axum::router::OpenApiRouter;
@@ -19,6 +23,8 @@ pub fn routes() -> OpenApiRouter<Api> {
         .routes(routes!(units::add_units))
         .routes(routes!(units::end_addition))
         .routes(routes!(queue::get_queue))
+        .routes(routes!(queue::end_ticket))
+        .routes(routes!(import::translate_options))
         .routes(routes!(rules::get_rules, rules::set_rules))
         .routes(routes!(rule_test::test_rules))
         .routes(routes!(free::get_free_token))

@@ -6,18 +6,21 @@ use std::sync::Arc;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::id::LicenseId;
+use licensing::command::Command;
+use licensing::id::{LicenseId, TicketNo};
 use licensing::ledger::Ledger;
 use licensing::seat::Session;
 use licensing::sharing::{Counter, Holding, Obstacle, Requester, Tenure, Ticket, Turn};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::http::code::Code;
 use usher_api::http::counts::CountsBody;
-use usher_api::http::extract::{InPath, Query};
+use usher_api::http::extract::{InPath, Json, Query};
 use usher_api::http::id::{self, Id};
 use usher_api::http::page::Limit;
 use usher_api::http::problem::ApiError;
+use usher_api::http::text::{Handle, digits};
 use usher_api::http::time::Timestamp;
 use utoipa::{IntoParams, ToSchema};
 
@@ -68,13 +71,15 @@ pub(super) enum TicketState {
     Saving,
     /// Its share is set aside.
     Ready,
-    /// It did not take its share, or a rule that it met has changed. It is passed over until its acquire is repeated.
+    /// It did not take its share, its connection has ended, or a rule that it met has changed. It is passed over until its acquire is repeated.
     Missed,
 }
 
 /// A request that waits.
 #[derive(Debug, Serialize, ToSchema)]
 pub(super) struct QueuedTicket {
+    /// Its number, with which it can be ended.
+    id: String,
     /// Its position, from 1.
     position: u32,
     state: TicketState,
@@ -128,6 +133,7 @@ pub(super) struct QueueHolder {
 impl QueuedTicket {
     fn of(position: u32, ticket: &Ticket, obstacle: Option<Obstacle>) -> Self {
         Self {
+            id: ticket.no.get().to_string(),
             position,
             state: match ticket.turn {
                 Turn::Waiting => TicketState::Waiting,
@@ -149,7 +155,7 @@ impl QueuedTicket {
 }
 
 impl QueueHolder {
-    fn of(ledger: &Ledger, holding: &Holding) -> Self {
+    pub(super) fn of(ledger: &Ledger, holding: &Holding) -> Self {
         let no = holding.session;
         let hash = ledger
             .session(no)
@@ -169,7 +175,7 @@ impl QueueHolder {
     }
 
     /// A session that holds only a plain seat.
-    fn of_plain(ledger: &Ledger, session: &Session) -> Self {
+    pub(super) fn of_plain(ledger: &Ledger, session: &Session) -> Self {
         Self {
             session: Some(Id(session.hash.public())),
             kind: ledger
@@ -261,5 +267,47 @@ pub(super) async fn get_queue(
     let _work = api.begin_queue_read(license).await;
     Ok(Answer(
         api.cluster().ledger(|ledger| queue(ledger, license, query.limit.get())),
+    ))
+}
+
+/// The ticket to end.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct WhichTicket {
+    /// Its id in the queue.
+    id: Handle,
+}
+
+/// End a ticket. A client that still waits joins at the end of the queue.
+#[utoipa::path(
+    post, path = "/licenses/{id}/end-ticket", tag = "licenses", request_body = WhichTicket,
+    security(("api_token" = [])), params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The queue.", body = Queue)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "NOT_FOUND"]))),
+)]
+pub(super) async fn end_ticket(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<WhichTicket>,
+) -> Result<Answer<Queue>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    let ticket = digits(&request.value.id).map(TicketNo::new);
+    let ticket = ticket.ok_or_else(|| ApiError::field("id", "expected the number that the license's queue shows"))?;
+    if api
+        .cluster()
+        .ledger(|ledger| ledger.ticket(ticket).map(|row| row.license))
+        != Some(license)
+    {
+        let detail = "The license has no ticket with this number. Its job may have started or ended.";
+        return Err(ApiError::new(Code::NotFound, detail));
+    }
+    caller
+        .change(&api, &request.bytes, Command::LeaveQueue { ticket })
+        .await?;
+    let _work = api.begin_queue_read(license).await;
+    Ok(Answer(
+        api.cluster()
+            .ledger(|ledger| queue(ledger, license, Limit::default().get())),
     ))
 }

@@ -6,21 +6,23 @@ use axum::extract::State;
 use licensing::command::Command;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use licensing::sharing::Rules;
+use licensing::sharing::{PutRules, RuleChanges, Rules};
 use licensing::time::Span;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Json, Object};
 use usher_api::http::problem::ApiError;
-use usher_api::http::resource::{Resource, SeenVersion};
+use usher_api::http::resource::{Resource, SeenVersion, given};
 use utoipa::ToSchema;
 
 use super::rules_body::{Rule, RuleGroup};
+use super::warnings::{RuleWarning, warnings};
 use crate::licenses::view::named;
 
 /// The maximum size of a body with rules.
-const BODY_BYTES_MAX: usize = 1024 * 1024;
+pub(super) const BODY_BYTES_MAX: usize = 1024 * 1024;
 
 /// The rules of a license.
 #[derive(Debug, Serialize, ToSchema)]
@@ -29,8 +31,20 @@ pub(super) struct LicenseRules {
     version: u32,
     /// How long smaller requests may pass a ticket in the queue.
     patience_seconds: u64,
+    /// Whether every matching maximum applies, and every matching reservation can be used. Missing if not.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    combine: bool,
+    /// Whether a holder of the key sees who uses the license. Missing if not.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    show_names: bool,
     groups: Vec<RuleGroup>,
     rules: Vec<Rule>,
+    /// The values that probably match nobody. Missing if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    warnings: Vec<RuleWarning>,
 }
 
 /// New rules. They replace the old ones.
@@ -42,6 +56,19 @@ pub(super) struct NewRules {
     /// How long smaller requests may pass a ticket in the queue. Default: 600.
     #[schema(maximum = 604_800)]
     patience_seconds: Option<u64>,
+    /// Apply every matching maximum, let a request use every matching reservation, and let a host name without a dot match
+    /// in any domain. Default: as before, at first `false`.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    combine: Option<bool>,
+    /// Let a holder of the key see who uses the license. Default: as before, at first `false`.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    show_names: Option<bool>,
+    /// Ignored, so that rules can be sent back as they were read.
+    #[serde(default, rename = "warnings")]
+    #[schema(value_type = Vec<RuleWarning>)]
+    _warnings: Vec<Object<RuleWarning>>,
     #[serde(default)]
     #[schema(value_type = Vec<RuleGroup>, max_items = 200)]
     groups: Vec<Object<RuleGroup>>,
@@ -51,14 +78,14 @@ pub(super) struct NewRules {
 
 impl NewRules {
     /// The rules for the ledger. What it would reject does not enter the log.
-    fn read(&self, api: &Api, license: LicenseId) -> Result<Rules, ApiError> {
+    fn read(&self, api: &Api, license: LicenseId, combine: bool) -> Result<Rules, ApiError> {
         let rules = Rules {
             patience: self.patience_seconds.map_or(Rules::default().patience, Span::from_secs),
             groups: RuleGroup::read_all(&self.groups)?,
             rules: Rule::read_all(&self.rules)?,
         };
         api.cluster().ledger(|ledger| {
-            ledger.validate_rules(license, &rules)?;
+            ledger.validate_rules(license, &rules, combine)?;
             match rules.groups.iter().position(|group| group.members.is_none()) {
                 Some(place) if !has_groups_claim(ledger, license) => Err(ApiError::field(
                     format!("groups[{place}].members"),
@@ -86,10 +113,20 @@ pub(super) fn stored(api: &Api, license: LicenseId) -> (Arc<Rules>, u32) {
     api.cluster().ledger(read).unwrap_or_default()
 }
 
+/// Whether the rules combine, and whether the key shows names.
+fn switches(api: &Api, license: LicenseId) -> (bool, bool) {
+    api.cluster()
+        .ledger(|ledger| (ledger.combines_rules(license), ledger.shows_names(license)))
+}
+
 fn shown(api: &Api, license: LicenseId) -> Resource<LicenseRules> {
     let (rules, version) = stored(api, license);
+    let (combine, show_names) = switches(api, license);
     let shown = LicenseRules {
         version,
+        combine,
+        show_names,
+        warnings: warnings(&rules, combine),
         patience_seconds: rules.patience.secs_ceil(),
         groups: rules.groups.iter().map(RuleGroup::of).collect(),
         rules: rules.rules.iter().map(Rule::of).collect(),
@@ -127,16 +164,35 @@ pub(super) async fn set_rules(
     request: Json<NewRules, BODY_BYTES_MAX>,
 ) -> Result<Resource<LicenseRules>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    let (if_version, rules) = (seen.or(request.value.if_version), request.value.read(&api, license)?);
+    let (new, before) = (&request.value, switches(&api, license));
+    let (combine, shows_names) = (new.combine.unwrap_or(before.0), new.show_names.unwrap_or(before.1));
+    for (field, is_on) in [("combine", combine), ("show_names", shows_names)] {
+        if is_on {
+            api.require(Feature::RuleSettings, field)?;
+        }
+    }
+    let (if_version, rules) = (seen.or(new.if_version), Arc::new(new.read(&api, license, combine)?));
     let (current, version) = stored(&api, license);
     // Scripts save the same rules again and again, and the log would keep each copy.
-    if version > 0 && *current == rules && if_version.is_none_or(|seen| seen == version) {
+    let is_same = current == rules && before == (combine, shows_names);
+    if version > 0 && is_same && if_version.is_none_or(|seen| seen == version) {
         return Ok(shown(&api, license));
     }
-    let command = Command::SetRules {
-        license,
-        if_version,
-        rules: Arc::new(rules),
+    let command = if api.cluster().ledger(|ledger| ledger.supports(Feature::RuleSettings)) {
+        Command::PutRules(Box::new(PutRules {
+            license,
+            if_version,
+            changes: RuleChanges::between(&current, &rules),
+            rules,
+            combine,
+            shows_names,
+        }))
+    } else {
+        Command::SetRules {
+            license,
+            if_version,
+            rules,
+        }
     };
     caller.change(&api, &request.bytes, command).await?;
     Ok(shown(&api, license))

@@ -8,7 +8,7 @@ use licensing::sharing::{self, Counter, Effect, Network, Subject};
 use serde::{Deserialize, Serialize};
 use usher_api::http::extract::{Object, maybe_object};
 use usher_api::http::problem::ApiError;
-use usher_api::http::text::{RuleValue, UnitName};
+use usher_api::http::text::{RuleValue, UnitName, accent_forms};
 use utoipa::ToSchema;
 
 use super::facts;
@@ -49,7 +49,7 @@ pub(super) struct RuleMatch {
 impl RuleMatch {
     fn of(subjects: &[Subject]) -> Self {
         let mut lists = Self::default();
-        for subject in subjects {
+        for subject in subjects.iter().filter(|subject| !is_second_form(subject, subjects)) {
             match subject {
                 Subject::User(text) => lists.users.push(text.to_string()),
                 Subject::Group(text) => lists.groups.push(text.to_string()),
@@ -75,9 +75,13 @@ impl RuleMatch {
         let mut subjects = Vec::new();
         for (list, texts, subject) in lists {
             for (place, text) in texts.iter().enumerate() {
-                subjects.push(subject(
-                    value(text).map_err(|why| ApiError::field(format!("{field}.{list}[{place}]"), why))?,
-                ));
+                let refuse = |why| ApiError::field(format!("{field}.{list}[{place}]"), why);
+                // These names never contain a comma, so a value with one is a list.
+                let is_list = matches!(list, "users" | "system_users" | "hosts") && text.contains(',');
+                let names = text.split(|it| is_list && it == ',');
+                for name in names.filter(|name| !is_list || !name.trim().is_empty()) {
+                    subjects.extend(in_both_forms(subject(value(name).map_err(refuse)?)));
+                }
             }
         }
         for (place, text) in self.networks.iter().enumerate() {
@@ -92,14 +96,41 @@ impl RuleMatch {
     }
 }
 
+/// Clients report an accent as one character or as two, so a rule names both.
+pub(super) fn in_both_forms(subject: Subject) -> Vec<Subject> {
+    let with: fn(Arc<str>) -> Subject = match subject {
+        Subject::User(_) => Subject::User,
+        Subject::SystemUser(_) => Subject::SystemUser,
+        Subject::Host(_) => Subject::Host,
+        Subject::Project(_) => Subject::Project,
+        Subject::Group(_) | Subject::Network(_) => return vec![subject],
+    };
+    let Some(text) = subject.text().filter(|text| !text.is_ascii()) else {
+        return vec![subject];
+    };
+    let mut forms: Vec<_> = accent_forms(text)
+        .iter()
+        .filter_map(|form| value(form).ok())
+        .map(with)
+        .collect();
+    forms.dedup();
+    forms
+}
+
+/// Whether a list also has this subject with composed accents.
+fn is_second_form(subject: &Subject, all: &[Subject]) -> bool {
+    let forms = in_both_forms(subject.clone());
+    forms.get(1) == Some(subject) && all.binary_search(&forms[0]).is_ok()
+}
+
 /// A value of a rule. Unlike a fact, it is never changed to fit.
-fn value(text: &str) -> Result<Arc<str>, &'static str> {
+pub(super) fn value(text: &str) -> Result<Arc<str>, &'static str> {
     let text = pasted::name(text);
     let value = facts::fact(text).filter(|value| **value == text.to_lowercase());
     value.ok_or("expected 1 to 255 characters without control characters")
 }
 
-fn network(text: &str) -> Option<Network> {
+pub(super) fn network(text: &str) -> Option<Network> {
     let text = pasted::name(text);
     let network = text
         .parse::<IpNet>()
@@ -184,12 +215,12 @@ pub(super) enum RulePer {
     Project,
 }
 
-/// A rule. For each unit and kind of effect, the first matching rule decides.
+/// A rule. For each unit and kind of effect, the first matching rule decides, unless the rules `combine`.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Rule {
     effect: RuleEffect,
-    /// The rule applies to requests that use this unit. Default: `seats`, which all requests use.
+    /// The rule applies to requests that use this unit or counted feature. Default: `seats`, which all requests use.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<UnitName>)]
     unit: Option<String>,
@@ -254,10 +285,9 @@ impl Rule {
             let field = format!("rules[{place}]");
             Ok(sharing::Rule {
                 effect: rule.effect(&field)?,
-                counter: rule
-                    .unit
-                    .as_deref()
-                    .map_or(Counter::Seats, |unit| Counter::named(pasted::name(unit))),
+                counter: rule.unit.as_deref().map_or(Counter::Seats, |unit| {
+                    Counter::named(&pasted::name(unit).to_ascii_lowercase())
+                }),
                 subjects: rule
                     .subjects
                     .as_ref()

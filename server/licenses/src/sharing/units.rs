@@ -208,7 +208,7 @@ pub(super) async fn add_units(
         license: named(&api, &caller, &text).await?,
         if_version: None,
         change: UnitChange::Add {
-            unit: unit.into(),
+            unit: unit.stored(),
             count,
             until: until.at(&api.time_zone()),
         },

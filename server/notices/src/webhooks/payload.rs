@@ -88,7 +88,10 @@ impl Occurrence {
                         expires_at: Some(end), ..
                     } if *end <= leaf.at => (EventType::LicenseExpired, license()?, end.ms()),
                     // The record before the first is the creation or the change. Rules are no part of the data.
-                    Command::SetLicense(_) | Command::PutLicense(_) | Command::SetRules { .. } => return None,
+                    Command::SetLicense(_)
+                    | Command::PutLicense(_)
+                    | Command::SetRules { .. }
+                    | Command::PutRules(_) => return None,
                     _ => (EventType::LicenseUpdated, license()?, seq),
                 }
             }

@@ -380,6 +380,7 @@ fn reason(command: &Command) -> Option<String> {
             "the rules were replaced; the patience is {} s",
             rules.patience.secs_ceil()
         )),
+        Command::PutRules(put) => Some(sharing::changed_rules(put)),
         Command::UpdateProviderTrust { trust_email, .. } => Some(format!("trust_email is {trust_email}")),
         Command::ReplaceKey(replace) => Some(match replace.old {
             OldKey::WorksUntil(until) => format!("the old key works until {}", Timestamp(until)),

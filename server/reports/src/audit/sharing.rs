@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::sharing::{Counts, Departure, Requester, UnitChange};
+use licensing::sharing::{Counts, Departure, PutRules, Requester, RuleChanges, UnitChange};
 use licensing::time::Span;
 use serde::Serialize;
 use usher_api::http::time::Timestamp;
@@ -60,6 +60,42 @@ pub(super) const fn departure(cause: Departure) -> &'static str {
         Departure::Lapsed => "lapsed",
         Departure::Refused => "refused",
     }
+}
+
+/// How rules were changed, in words.
+pub(super) fn changed_rules(put: &PutRules) -> String {
+    let RuleChanges {
+        added,
+        changed,
+        removed,
+        groups,
+    } = put.changes;
+    let counts = [
+        (added, "rule", "added"),
+        (changed, "rule", "changed"),
+        (removed, "rule", "removed"),
+        (groups, "group", "changed"),
+    ];
+    let said = |(count, noun, verb): (u32, &str, &str)| match count {
+        0 => None,
+        1 => Some(format!("1 {noun} {verb}")),
+        _ => Some(format!("{count} {noun}s {verb}")),
+    };
+    let changes: Vec<_> = counts.into_iter().filter_map(said).collect();
+    let parts = [
+        Some(changes.join(", ")).filter(|_| !changes.is_empty()),
+        Some(
+            if put.combine {
+                "the rules combine"
+            } else {
+                "the first matching rule decides"
+            }
+            .to_owned(),
+        ),
+        Some(format!("the patience is {} s", put.rules.patience.secs_ceil())),
+        put.shows_names.then(|| "the key shows who uses the license".to_owned()),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
 }
 
 /// The start or the end of an addition, in words.

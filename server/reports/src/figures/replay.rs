@@ -47,13 +47,15 @@ const REPLAYED_BYTES: u64 = 600;
 const REPLAYED_MAX: usize = 3 * what_if::ENTRIES_MAX;
 
 pub(super) fn replayed(history: &History, sharing: &Sharing, question: Question) -> Result<Replayed, ApiError> {
-    let counter = question.unit.map_or(Counter::Seats, |unit| Counter::named(&unit));
+    let counter = question
+        .unit
+        .map_or(Counter::Seats, |unit| Counter::named(&unit.to_ascii_lowercase()));
     match &counter {
         Counter::Seats if question.step.is_some() => return Err(ApiError::field("step", "only with `unit`")),
         Counter::Unit(unit) if !sharing.has_unit(unit) => {
             return Err(ApiError::field("unit", "the license has no unit with this name"));
         }
-        Counter::Seats | Counter::Unit(_) => {}
+        _ => {}
     }
     let (hold, hold_is) = match (question.hold, what_if::median_hold(history)) {
         (Some(hold), _) => (hold, HoldIs::Given),

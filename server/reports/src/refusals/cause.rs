@@ -75,7 +75,7 @@ impl<'a> Cause<'a> {
             Rejection::UserRequired => Self::NotSignedIn,
             Rejection::UnitLimitReached { counter, .. } => match counter {
                 Counter::Seats => Self::SeatsKept,
-                Counter::Unit(unit) => Self::UnitsInUse(unit),
+                Counter::Unit(unit) | Counter::Limit(unit) => Self::UnitsInUse(unit),
             },
             Rejection::RuleLimitReached { counter, .. } => Self::RuleLimit(counter.name()),
             Rejection::DeniedByRule { counter, .. } => Self::Denied(counter.name()),

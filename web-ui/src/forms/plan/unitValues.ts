@@ -23,21 +23,24 @@ export function toUnitValues(plan?: Plan) {
   };
 }
 
+const stored = (name: string) => name.trim().toLowerCase();
+
 type UnitValues = ReturnType<typeof toUnitValues>;
 
 export const unitTerms = ({ units, counted_features, unnamed, default_use }: UnitValues) => ({
   units: Object.fromEntries(
-    units.map(({ name, amount, counting }) => [name.trim(), { amount: Number(amount), counting }]),
+    units.map(({ name, amount, counting }) => [stored(name), { amount: Number(amount), counting }]),
   ),
   counted_features: Object.fromEntries(
-    counted_features.map(({ name, unit, cost }) => [name.trim(), { unit, cost: Number(cost) }]),
+    counted_features.map(({ name, unit, cost }) => [stored(name), { unit, cost: Number(cost) }]),
   ),
   default_use: units.length === 0 ? null : { charge: parseCounts(default_use), seat: {}, refuse: null }[unnamed],
 });
 
 function nameProblem(name: string, { units, counted_features }: UnitValues) {
-  if (!/^[a-z][a-z0-9_-]{0,31}$/.test(name.trim())) return 'Use 1 to 32 of a-z, 0-9, _ and -, starting with a letter.';
-  const namesakes = [...units, ...counted_features].filter((other) => other.name.trim() === name.trim());
+  if (!/^[a-z0-9][a-z0-9_./+-]{0,39}$/.test(stored(name)))
+    return 'Use 1 to 40 letters, digits and _ - . / +, starting with a letter or a digit.';
+  const namesakes = [...units, ...counted_features].filter((other) => stored(other.name) === stored(name));
   return namesakes.length > 1 ? 'Use each name once.' : null;
 }
 

@@ -1,0 +1,43 @@
+//! Divides a request among the reservations that it may use. There are several only if the rules combine.
+//!
+//! Rob has a reservation of 1 core, and his host one of 3. His job of 6 takes 1, then 3, and 2 of what is free. Where only
+//! a holder's largest use counts, a request takes the one reservation with the most room.
+
+use std::borrow::Cow;
+use std::cmp::Reverse;
+
+use crate::sharing::rules::capacity::{Candidate, Capacity, clamp};
+use crate::sharing::state::tallies::Bucket;
+use crate::sharing::{Counting, Demand, RuleKey};
+
+impl Capacity<'_> {
+    /// The demand with its reservations chosen. It leaves what covers the saving for the blocking ticket.
+    pub(crate) fn placed<'d>(&self, candidate: Candidate<'d>, blocking: Option<Candidate<'_>>) -> Cow<'d, Demand> {
+        let asked = candidate.demand;
+        if !asked.has_choice() {
+            return Cow::Borrowed(asked);
+        }
+        let mut placed = asked.unplaced();
+        let charges = asked.charges.iter().enumerate();
+        for (place, charge) in charges.filter(|(_, charge)| charge.takes_amount()) {
+            let (counter, saved) = (&charge.counter, self.saved(blocking, &charge.counter));
+            let room = |rule: RuleKey| {
+                let leaving = self.leaving(candidate).iter().find(|it| Bucket::Rule(rule).counts(it));
+                self.unused_of(
+                    rule,
+                    saved.covered_by(rule) - leaving.map_or(0, |it| i64::from(it.count)),
+                )
+            };
+            if charge.counting == Counting::Largest {
+                placed.charges[place].reserve = asked.reservations(counter).min_by_key(|rule| Reverse(room(*rule)));
+                continue;
+            }
+            let mut left = charge.count;
+            for part in placed.charges.iter_mut().filter(|it| it.is_part_of(counter)) {
+                part.count = part.reserve.map_or(0, |rule| left.min(clamp(room(rule))));
+                left -= part.count;
+            }
+        }
+        Cow::Owned(placed)
+    }
+}

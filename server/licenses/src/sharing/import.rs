@@ -1,0 +1,73 @@
+//! Shows the rules for an options file. They are applied like any others, by replacing the license's rules.
+
+use axum::Json as Answer;
+use axum::extract::State;
+use licensing::ledger::Ledger;
+use licensing::version::Feature;
+use serde::{Deserialize, Serialize};
+use usher_api::Api;
+use usher_api::auth::caller::Caller;
+use usher_api::http::extract::{InPath, Json};
+use usher_api::http::problem::ApiError;
+use utoipa::ToSchema;
+
+use super::options::{self, LineNote, LineResult, Target};
+use super::rules::BODY_BYTES_MAX;
+use super::rules_body::{Rule, RuleGroup};
+use crate::licenses::view::named;
+
+/// How many notes an answer has.
+const NOTES_MAX: usize = 500;
+
+/// An options file of FlexNet or RLM.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct OptionsFile {
+    /// Its text, at most 512 KiB.
+    #[schema(pattern = r"^[\s\S]*$")]
+    file: String,
+}
+
+/// The rules for an options file. Save them with `combine`.
+#[derive(Serialize, ToSchema)]
+pub(super) struct TranslatedRules {
+    groups: Vec<RuleGroup>,
+    rules: Vec<Rule>,
+    /// The number of lines that no rule can express.
+    left_out: usize,
+    /// At most 500, those for lines that are left out first.
+    notes: Vec<LineNote>,
+}
+
+/// Translate an options file of FlexNet or RLM into rules. Nothing is changed.
+#[utoipa::path(
+    post, path = "/licenses/{id}/rules/translate", tag = "licenses", request_body = OptionsFile,
+    security(("api_token" = [])), params(("id" = String, Path, description = "The license's id.")),
+    responses((status = 200, description = "The rules, and notes about single lines.", body = TranslatedRules)),
+    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
+)]
+pub(super) async fn translate_options(
+    State(api): State<Api>,
+    caller: Caller,
+    InPath(text): InPath,
+    request: Json<OptionsFile, BODY_BYTES_MAX>,
+) -> Result<Answer<TranslatedRules>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
+    api.require(Feature::RuleSettings, "file")?;
+    let target = api.cluster().ledger(|ledger: &Ledger| Target {
+        units: ledger.unit_terms_of(license).cloned().unwrap_or_default(),
+        amounts: ledger.amounts(license).collect(),
+    });
+    let (rules, mut notes) =
+        options::translate(&request.value.file, &target).map_err(|why| ApiError::field("file", why))?;
+    api.cluster()
+        .ledger(|ledger| ledger.validate_rules(license, &rules, true))?;
+    let left_out = notes.iter().filter(|note| note.result == LineResult::LeftOut).count();
+    notes.truncate(NOTES_MAX);
+    Ok(Answer(TranslatedRules {
+        groups: rules.groups.iter().map(RuleGroup::of).collect(),
+        rules: rules.rules.iter().map(Rule::of).collect(),
+        left_out,
+        notes,
+    }))
+}

@@ -1,0 +1,98 @@
+//! What an options file says about one feature, and the order of its rules.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use licensing::loan::DAYS_MAX;
+use licensing::sharing::{Counter, Effect, Per, Rule, Subject};
+
+use super::subjects::sorted;
+
+/// Who is excluded, and who is included if only those are allowed.
+#[derive(Debug, Default)]
+pub(super) struct Access {
+    pub(super) excluded: Vec<Subject>,
+    pub(super) included: Vec<Subject>,
+}
+
+impl Access {
+    /// Exclusions come first. `also_included` count only if there is a list.
+    fn effects(&self, also_included: &[Subject], refuse: Effect, allow: Effect) -> Vec<(Effect, Option<Vec<Subject>>)> {
+        let excluded = sorted(self.excluded.clone());
+        let mut effects = Vec::from_iter((!excluded.is_empty()).then(|| (refuse, Some(excluded.clone()))));
+        if !self.included.is_empty() {
+            let ranges: Vec<_> = excluded.iter().filter(|it| it.is_range()).take(100).collect();
+            let mut included = sorted([&self.included[..], also_included].concat());
+            included.retain(|it| excluded.binary_search(it).is_err() && !ranges.iter().any(|range| range.covers(it)));
+            effects.extend((!included.is_empty()).then_some((allow, Some(included))));
+            effects.push((refuse, None));
+        }
+        effects
+    }
+}
+
+/// The options of one feature, or those for all features.
+#[derive(Debug, Default)]
+pub(super) struct Lists {
+    pub(super) using: Access,
+    pub(super) borrowing: Access,
+    pub(super) borrow_days: Option<u32>,
+    pub(super) reserved: BTreeMap<Vec<Subject>, u32>,
+    pub(super) maxima: BTreeMap<Vec<Subject>, u32>,
+    /// The maximum for all users or for all hosts.
+    pub(super) each: BTreeMap<Per, u32>,
+    /// Whether a line has limited all groups.
+    pub(super) limits_all_groups: bool,
+}
+
+impl Lists {
+    /// `everywhere` are those whom the file includes in all features.
+    pub(super) fn rules(&self, counter: &Counter, everywhere: &[Subject]) -> impl Iterator<Item = Rule> {
+        let mut effects = self.using.effects(everywhere, Effect::Deny, Effect::Allow);
+        let listed = |subjects: &Vec<Subject>| Some(subjects.clone());
+        effects.extend(
+            self.reserved
+                .iter()
+                .map(|(of, count)| (Effect::Reserve(*count), listed(of))),
+        );
+        effects.extend(
+            self.maxima
+                .iter()
+                .map(|(of, count)| (self.maximum(of, *count), listed(of))),
+        );
+        effects.extend(
+            self.each
+                .iter()
+                .map(|(per, count)| (Effect::MaximumEach(*count, *per), None)),
+        );
+        let days = self.borrow_days.or(u32::try_from(DAYS_MAX).ok()).unwrap_or_default();
+        effects.extend(self.borrowing.effects(&[], Effect::Borrow(0), Effect::Borrow(days)));
+        let for_everyone = self.borrow_days.filter(|_| self.borrowing.included.is_empty());
+        effects.extend(for_everyone.map(|days| (Effect::Borrow(days), None)));
+        let counter = counter.clone();
+        effects.into_iter().map(move |(effect, subjects)| Rule {
+            effect,
+            counter: counter.clone(),
+            subjects,
+        })
+    }
+
+    /// The maximum of one user is an exception from that for all users, and likewise for a host.
+    fn maximum(&self, of: &[Subject], count: u32) -> Effect {
+        let excepted = each_of(of).filter(|per| self.each.contains_key(per) && !of.iter().any(Subject::is_range));
+        excepted.map_or(Effect::Maximum(count), |per| Effect::MaximumEach(count, per))
+    }
+
+    /// Whether an earlier maximum for all users, hosts or groups hides one for these subjects.
+    pub(super) fn hides(&self, of: &[Subject], user_groups: &BTreeSet<Subject>) -> bool {
+        each_of(of).is_some_and(|per| self.each.contains_key(&per))
+            || (self.limits_all_groups && of.iter().all(|it| user_groups.contains(it)))
+    }
+}
+
+const fn each_of(subjects: &[Subject]) -> Option<Per> {
+    match subjects.first() {
+        Some(Subject::SystemUser(_)) => Some(Per::SystemUser),
+        Some(Subject::Host(_)) => Some(Per::Host),
+        _ => None,
+    }
+}

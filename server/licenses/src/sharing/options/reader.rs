@@ -1,0 +1,360 @@
+//! What each line of an options file says.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use licensing::loan::DAYS_MAX;
+use licensing::sharing::{COUNT_MAX, Counter, GROUPS_MAX, Per, RULES_MAX, Rules, SUBJECTS_MAX, Subject, UnitTerms};
+
+use super::lines::{Line, LineNote, LineResult};
+use super::lists::Lists;
+use super::subjects::{Groups, Kind, sorted};
+
+/// What the license has.
+#[derive(Debug)]
+pub struct Target {
+    pub units: UnitTerms,
+    pub amounts: BTreeMap<Counter, u32>,
+}
+
+/// The keywords that need no rule, and those that no rule can express.
+const WITHOUT_RULE: [(&str, LineResult, &str); 9] = [
+    (
+        "DEBUGLOG REPORTLOG NOLOG ROTATE PURGE_REPORTLOG",
+        LineResult::NotNeeded,
+        "usher always records the use",
+    ),
+    (
+        "GROUPCASEINSENSITIVE",
+        LineResult::NotNeeded,
+        "rules always ignore case",
+    ),
+    (
+        "FQDN_MATCHING",
+        LineResult::NotNeeded,
+        "a host name without a dot matches in any domain",
+    ),
+    (
+        "AUTOMATIC_REREAD DAEMON_SELECT_TIMEOUT MAX_CONNECTIONS NO_OLD_RLMUTIL CLIENT_CACHE",
+        LineResult::NotNeeded,
+        "it is a setting of the other server",
+    ),
+    (
+        "TIMEOUT TIMEOUTALL",
+        LineResult::LeftOut,
+        "an idle application keeps its seat; only a silent one loses it, after the plan's ttl",
+    ),
+    ("LINGER", LineResult::LeftOut, "a released seat is free at once"),
+    (
+        "BORROW_LOWWATER ROAM_MAX_COUNT",
+        LineResult::LeftOut,
+        "rules limit the length of loans, not their number",
+    ),
+    (
+        "PRIORITY EXPRESS",
+        LineResult::LeftOut,
+        "add a priority rule or set the patience after the import",
+    ),
+    (
+        "EXEMPT_MAX EXEMPTALL_MAX",
+        LineResult::LeftOut,
+        "every matching maximum applies; name fewer people in it instead",
+    ),
+];
+
+const WITHOUT_PROJECT: &str = "it also applies to every request without a project, so give each job one";
+
+/// `Ok(Some(…))` is a note about a line that was read, and `Err` is why it is left out.
+type Read = Result<Option<(LineResult, &'static str)>, String>;
+
+struct Reader<'a> {
+    target: &'a Target,
+    groups: Groups,
+    user_groups: BTreeSet<Subject>,
+    lists: BTreeMap<Counter, Lists>,
+    /// What is reserved of each counter.
+    reserved: BTreeMap<Counter, u64>,
+    /// On a license without units, the feature that stands for its seats: the first in the file.
+    seats: Option<String>,
+    /// How many maxima the lines for all groups have made.
+    of_all_groups: usize,
+    /// On a license without units, which of `INCLUDE` and `INCLUDEALL` the file has.
+    including: BTreeSet<String>,
+}
+
+pub(super) fn read(lines: &[Line], target: &Target) -> Result<(Rules, Vec<LineNote>), String> {
+    let is_known = |keyword: String| form(&keyword).is_some() || without_rule(&keyword).is_some();
+    if !lines.iter().map(Line::keyword).any(is_known) {
+        return Err("it has no line of an options file, such as GROUP or RESERVE".to_owned());
+    }
+    let mut reader = Reader {
+        target,
+        groups: Groups::default(),
+        user_groups: BTreeSet::new(),
+        lists: BTreeMap::new(),
+        reserved: BTreeMap::new(),
+        seats: None,
+        of_all_groups: 0,
+        including: BTreeSet::new(),
+    };
+    // A line can name a group that is defined further down.
+    let (of_groups, others): (Vec<_>, Vec<_>) =
+        lines.iter().partition(|line| Kind::of_group(&line.keyword()).is_some());
+    let mut notes: Vec<_> = of_groups.into_iter().filter_map(|line| reader.note(line)).collect();
+    reader.user_groups = reader.groups.of_users().take(GROUPS_MAX).collect();
+    notes.extend(others.into_iter().filter_map(|line| reader.note(line)));
+    let everywhere = reader
+        .lists
+        .get(&Counter::Seats)
+        .map_or(&[][..], |lists| &lists.using.included);
+    let with_list = reader.lists.values().filter(|lists| !lists.using.included.is_empty());
+    if with_list.count() * everywhere.len() > 2 * SUBJECTS_MAX {
+        return Err(format!(
+            "its rules would have more than {SUBJECTS_MAX} values; name a group in INCLUDEALL"
+        ));
+    }
+    let rules = reader
+        .lists
+        .iter()
+        .flat_map(|(counter, lists)| lists.rules(counter, everywhere));
+    let rules = Rules {
+        rules: rules.collect(),
+        groups: reader.groups.into_list(),
+        ..Rules::default()
+    };
+    Ok((rules, notes))
+}
+
+impl Reader<'_> {
+    fn note(&mut self, line: &Line) -> Option<LineNote> {
+        let read = if line.is_open {
+            Err("a quote is not closed".to_owned())
+        } else {
+            self.line(&line.keyword(), &line.words[1..])
+        };
+        match read {
+            Ok(note) => note.map(|(result, reason)| line.note(result, reason)),
+            Err(reason) => Some(line.note(LineResult::LeftOut, reason)),
+        }
+    }
+
+    fn line(&mut self, keyword: &str, words: &[String]) -> Read {
+        if let Some(note) = without_rule(keyword) {
+            return Ok(Some(note));
+        }
+        if let (Some(kind), [name, members @ ..]) = (Kind::of_group(keyword), words) {
+            if members.iter().any(|member| form(member).is_some()) {
+                return Err("a member is a keyword; remove the \\ after the last member".to_owned());
+            }
+            let is_merged = self.groups.add(kind, name, members)?;
+            return Ok(is_merged.then_some((
+                LineResult::Differs,
+                "it joins the group whose name differs only in case",
+            )));
+        }
+        if words.iter().any(|word| word.to_ascii_lowercase().starts_with("id=")) {
+            return Err("a rule cannot name one license of a product; remove the id".to_owned());
+        }
+        match (keyword, words) {
+            ("EXCLUDE" | "INCLUDE" | "EXCLUDE_BORROW" | "INCLUDE_BORROW", [feature, kind, name]) => {
+                let (counter, subjects) = (self.counter(feature)?, self.groups.subjects(kind, name)?);
+                self.access(keyword, counter, subjects)
+            }
+            ("EXCLUDEALL" | "INCLUDEALL" | "EXCLUDEALL_ROAM" | "INCLUDEALL_ROAM", [kind, name]) => {
+                let subjects = self.groups.subjects(kind, name)?;
+                self.access(keyword, Counter::Seats, subjects)
+            }
+            ("RESERVE", [count, feature, kind, name]) => self.reserve(number(count)?, feature, kind, name),
+            ("MAX", [count, feature, kind, name]) => self.limit(number(count)?, feature, kind, name),
+            ("MAX_BORROW_HOURS", [feature, hours]) => self.limit_loans(feature, number(hours)?),
+            ("ROAM_MAX_DAYS", [days, feature]) => self.limit_loans(feature, number(days)?.saturating_mul(24)),
+            _ => Err(match form(keyword) {
+                Some(form) => format!("expected {keyword} {form}"),
+                None => "usher has no rule for this keyword".to_owned(),
+            }),
+        }
+    }
+
+    fn counter(&mut self, feature: &str) -> Result<Counter, String> {
+        let (name, terms) = (feature.to_ascii_lowercase(), &self.target.units);
+        if name.contains('=') {
+            return Err(
+                "a rule cannot name one version or one pool of a feature; remove what follows its name".to_owned(),
+            );
+        }
+        if terms.units.is_empty() {
+            let is_first = *self.seats.get_or_insert_with(|| name.clone()) == name;
+            let problem = "the license counts only seats, and an earlier line has named another feature";
+            return is_first.then_some(Counter::Seats).ok_or_else(|| problem.to_owned());
+        }
+        if terms.units.contains_key(&*name) || terms.features.contains_key(&*name) {
+            return Ok(Counter::Unit(name.into()));
+        }
+        Err("the license has no unit or counted feature of this name".to_owned())
+    }
+
+    fn access(&mut self, keyword: &str, counter: Counter, subjects: Vec<Subject>) -> Read {
+        let (is_exclusion, is_of_loans) = (keyword.starts_with("EXCLUDE"), keyword.contains('_'));
+        let is_project = matches!(subjects.first(), Some(Subject::Project(_)));
+        let is_network = self.groups.name_network(&subjects);
+        if is_of_loans && is_network {
+            return Err("a loan has no address; name users or hosts instead".to_owned());
+        }
+        let lists = self.lists.entry(counter).or_default();
+        let access = if is_of_loans {
+            &mut lists.borrowing
+        } else {
+            &mut lists.using
+        };
+        let is_first = access.included.is_empty();
+        if is_exclusion {
+            &mut access.excluded
+        } else {
+            &mut access.included
+        }
+        .extend(subjects);
+        let is_of_seats = self.target.units.units.is_empty();
+        let difference = match keyword {
+            "INCLUDEALL" if is_first && !is_of_seats => Some(
+                "those in INCLUDEALL may use every feature and nobody else may use any, also if an INCLUDE names them",
+            ),
+            "INCLUDE" | "INCLUDEALL"
+                if is_of_seats && self.including.insert(keyword.to_owned()) && self.including.len() == 2 =>
+            {
+                Some("the license has one list, so those in INCLUDE and those in INCLUDEALL may all use it")
+            }
+            _ if is_network && is_exclusion => Some("a loan has no address, so it refuses no loan"),
+            _ if is_network => Some("a loan has no address, so it allows no loan"),
+            _ => (is_exclusion && is_project && !is_of_loans).then_some(WITHOUT_PROJECT),
+        };
+        Ok(difference.map(|reason| (LineResult::Differs, reason)))
+    }
+
+    fn reserve(&mut self, count: u32, feature: &str, kind: &str, name: &str) -> Read {
+        let (named, subjects) = (self.counter(feature)?, sorted(self.groups.subjects(kind, name)?));
+        if count == 0 {
+            return Ok(Some((LineResult::NotNeeded, "it reserves nothing")));
+        }
+        let feature = self.target.units.features.get(named.name());
+        let (counter, cost) = feature.map_or((named.clone(), 1), |it| (Counter::Unit(it.unit.clone()), it.cost));
+        let amount = self.target.amounts.get(&counter).copied().unwrap_or(0);
+        let (count, total) = (
+            count.saturating_mul(cost),
+            self.reserved.entry(counter.clone()).or_default(),
+        );
+        if *total + u64::from(count) > amount.min(COUNT_MAX).into() {
+            return Err(format!(
+                "the license has {amount} {counter}, and earlier lines reserve {total}"
+            ));
+        }
+        *total += u64::from(count);
+        *self
+            .lists
+            .entry(counter)
+            .or_default()
+            .reserved
+            .entry(subjects)
+            .or_default() += count;
+        let reason = "it reserves what this counted feature costs of its unit, which other features can use too";
+        Ok(feature.map(|_| (LineResult::Differs, reason)))
+    }
+
+    fn limit(&mut self, count: u32, feature: &str, kind: &str, name: &str) -> Read {
+        let counter = self.counter(feature)?;
+        let per = match (&*kind.to_ascii_uppercase(), &*name.to_ascii_uppercase()) {
+            ("USER", "ALL_USERS" | "*") => Some(Per::SystemUser),
+            ("HOST", "ALL_HOSTS" | "*") => Some(Per::Host),
+            ("GROUP", "ALL_GROUPS") => None,
+            _ => return self.limit_some(count, counter, sorted(self.groups.subjects(kind, name)?)),
+        };
+        if count == 0 {
+            return Err("a maximum is at least 1; use INCLUDE for those who may use the feature".to_owned());
+        }
+        let lists = self.lists.entry(counter).or_default();
+        if let Some(per) = per {
+            return Ok(lowest(lists.each.entry(per).or_insert(count), count));
+        }
+        if lists.limits_all_groups {
+            return Err("an earlier line has limited all groups; keep one of the two".to_owned());
+        }
+        self.of_all_groups += self.user_groups.len();
+        if self.of_all_groups > RULES_MAX {
+            return Err(format!(
+                "it needs a rule for each group, and a license has at most {RULES_MAX}"
+            ));
+        }
+        lists.limits_all_groups = true;
+        for group in &self.user_groups {
+            lists.maxima.entry(vec![group.clone()]).or_insert(count);
+        }
+        Ok(None)
+    }
+
+    fn limit_some(&mut self, count: u32, counter: Counter, subjects: Vec<Subject>) -> Read {
+        if self
+            .lists
+            .get(&counter)
+            .is_some_and(|lists| lists.hides(&subjects, &self.user_groups))
+        {
+            return Err(
+                "it follows the maximum for all, so FlexNet ignores it; to make it an exception, move it up".to_owned(),
+            );
+        }
+        if count == 0 {
+            return self.access("EXCLUDE", counter, subjects);
+        }
+        let is_project = matches!(subjects.first(), Some(Subject::Project(_)));
+        let maximum = self
+            .lists
+            .entry(counter)
+            .or_default()
+            .maxima
+            .entry(subjects)
+            .or_insert(count);
+        Ok(lowest(maximum, count).or(is_project.then_some((LineResult::Differs, WITHOUT_PROJECT))))
+    }
+
+    /// As in FlexNet, the last line for a feature counts.
+    fn limit_loans(&mut self, feature: &str, hours: u32) -> Read {
+        let counter = self.counter(feature)?;
+        if (1..24).contains(&hours) {
+            return Err("rules limit loans in whole days".to_owned());
+        }
+        let days = u32::try_from(DAYS_MAX).unwrap_or(u32::MAX).min(hours / 24);
+        self.lists.entry(counter).or_default().borrow_days = Some(days);
+        Ok((!hours.is_multiple_of(24)).then_some((LineResult::Differs, "it is rounded down to whole days")))
+    }
+}
+
+fn without_rule(keyword: &str) -> Option<(LineResult, &'static str)> {
+    let found = WITHOUT_RULE
+        .iter()
+        .find(|(all, ..)| all.split(' ').any(|it| it == keyword));
+    found.map(|(_, result, reason)| (*result, *reason))
+}
+
+/// Keeps the lower of two maxima for the same requests.
+fn lowest(maximum: &mut u32, count: u32) -> Option<(LineResult, &'static str)> {
+    let differs = *maximum != count;
+    *maximum = count.min(*maximum);
+    differs.then_some((
+        LineResult::Differs,
+        "an earlier line has another maximum for the same requests; the lower one applies",
+    ))
+}
+
+fn number(text: &str) -> Result<u32, String> {
+    let number = text.parse().ok().filter(|number| *number <= COUNT_MAX);
+    number.ok_or_else(|| format!("expected a number from 0 to {COUNT_MAX} in place of the count"))
+}
+
+/// The words that follow a keyword with a rule.
+fn form(keyword: &str) -> Option<&'static str> {
+    Some(match keyword {
+        "EXCLUDE" | "INCLUDE" | "EXCLUDE_BORROW" | "INCLUDE_BORROW" => "FEATURE TYPE NAME, with one name",
+        "EXCLUDEALL" | "INCLUDEALL" | "EXCLUDEALL_ROAM" | "INCLUDEALL_ROAM" => "TYPE NAME, with one name",
+        "RESERVE" | "MAX" => "COUNT FEATURE TYPE NAME, with one name",
+        "MAX_BORROW_HOURS" => "FEATURE HOURS",
+        "ROAM_MAX_DAYS" => "DAYS PRODUCT",
+        _ => Kind::of_group(keyword).map(|_| "NAME MEMBER …")?,
+    })
+}

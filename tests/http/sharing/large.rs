@@ -1,0 +1,274 @@
+//! A license as a real server has it: many features, an options file, and several users on one host.
+
+use std::time::Duration;
+
+use serde_json::{Map, Value, json};
+
+use super::{Pool, WAIT, field_of};
+use crate::support::{Answer, Options, text, until};
+
+const ROB: (&str, &str) = ("Usher-User", "rob");
+const ANN: (&str, &str) = ("Usher-User", "ann");
+
+impl Pool {
+    async fn import(&self, file: &str) -> Value {
+        let made = self
+            .server
+            .post(&self.path("rules/translate"), json!({"file": file}))
+            .await
+            .expect(200);
+        assert_eq!(made["left_out"], 0, "{}", made["notes"]);
+        self.put_rules(json!({"combine": true, "groups": made["groups"], "rules": made["rules"]}))
+            .await
+            .expect(200)
+    }
+
+    /// A process on the host `shared`.
+    async fn process(&self, name: &str, request: &str, cores: u32, headers: &[(&str, &str)]) -> Answer {
+        let body = json!({
+            "license_key": self.sold.key, "hardware_id": "the-shared-host", "use": {"cores": cores},
+            "client": {"hostname": "shared", "instance": name}, "request_id": format!("{name}-{request:_<22}"),
+        });
+        let call = self
+            .server
+            .client
+            .post(self.server.url("/licenses/acquire"))
+            .json(&body);
+        Answer::of(
+            headers
+                .iter()
+                .chain(&[("Usher-Protocol", "2")])
+                .fold(call, |call, (name, value)| call.header(*name, *value)),
+        )
+        .await
+    }
+
+    async fn tickets(&self) -> Value {
+        self.server.get(&self.path("queue")).await.expect(200)["tickets"].take()
+    }
+}
+
+#[tokio::test]
+async fn a_plan_has_hundreds_of_units_whose_names_ignore_case() {
+    let units = |count| -> Map<_, _> {
+        (0..count)
+            .map(|number| (format!("{number}Geo/Info_Kit"), json!({"amount": 5})))
+            .collect()
+    };
+    let pool = Pool::with(json!({"seats": 100, "units": units(512)}), Options::default()).await;
+    let lines = (0..320).map(|number| format!("RESERVE 1 {}GEO/INFO_KIT GROUP g{}\n", number % 120, number % 29));
+    let groups = (0..30).map(|number| format!("GROUP g{number} user{number}\n"));
+    let rules = pool.import(&lines.chain(groups).collect::<String>()).await;
+    assert_eq!(rules["rules"].as_array().unwrap().len(), 320);
+
+    let ask = async |name, count, user| {
+        pool.ask(name, json!({"7geo/INFO_kit": count}), &[("Usher-User", user)])
+            .await
+    };
+    ask("a", 3, "user0").await.problem(403, "USE_TOO_LARGE");
+    assert_eq!(
+        ask("b", 3, "user7").await.expect(200)["units"],
+        json!({"7geo/info_kit": 3})
+    );
+    let unknown = pool
+        .ask("c", json!({"other": 1}), &[])
+        .await
+        .problem(400, "INVALID_REQUEST");
+    assert!(text(&unknown["detail"]).contains("and 502 more"), "{unknown}");
+
+    let change = pool
+        .server
+        .request("PATCH", &format!("/plans/{}", pool.sold.plan))
+        .json(&json!({"units": units(513)}));
+    assert_eq!(field_of(Answer::of(change).await), "units");
+}
+
+#[tokio::test]
+async fn rules_that_combine_use_every_reservation_and_apply_every_maximum() {
+    let pool = Pool::of_cores().await;
+    pool.import("RESERVE 2 cores USER rob\nRESERVE 6 cores HOST h").await;
+    pool.job("other", 3, &[ROB]).await.problem(403, "USE_TOO_LARGE");
+    let all = pool.job("h", 8, &[ROB]).await.expect(200);
+    assert_eq!(pool.level().await, [8, 8, 0, 0, 0]);
+    pool.server.release(&text(&all["session_id"])).await.expect(200);
+
+    pool.import("GROUP team ann rob\nMAX 2 cores USER ann\nMAX 4 cores GROUP team")
+        .await;
+    pool.job("a", 3, &[ANN]).await.problem(403, "USE_TOO_LARGE");
+    pool.job("b", 2, &[ANN]).await.expect(200);
+    pool.job("c", 3, &[ROB]).await.problem(409, "RULE_LIMIT_REACHED");
+
+    let summary = "2 rules added, 2 rules removed, 1 group changed; the rules combine";
+    until("the audit record", async || {
+        let audit = pool.server.get("/audit?command=set_rules").await.expect(200);
+        audit.to_string().contains(summary).then_some(())
+    })
+    .await;
+    assert_eq!(pool.put_rules(json!({"rules": []})).await.expect(200)["combine"], true);
+}
+
+#[tokio::test]
+async fn a_rule_names_a_counted_feature_and_matches_names_as_people_write_them() {
+    let mut terms = Pool::cores();
+    terms["counted_features"] = json!({"solver": {"unit": "cores", "cost": 2}});
+    let pool = Pool::with(terms, Options::default()).await;
+    let rules = json!({"rules": [
+        {"effect": "deny", "unit": "Solver", "match": {"system_users": ["eve, Jos\u{e9}"], "hosts": ["10.1.2.3"]}},
+        {"effect": "maximum", "unit": "solver", "count": 1},
+    ]});
+    let saved = pool.put_rules(rules).await.expect(200);
+    assert_eq!(saved["rules"][0]["match"]["system_users"], json!(["eve", "jos\u{e9}"]));
+    assert_eq!(saved["warnings"][0]["field"], "rules[0].match.hosts");
+    let mut again = saved;
+    again.as_object_mut().unwrap().remove("version");
+    pool.put_rules(again).await.expect(200);
+    for user in ["eve", "Jos%C3%A9", "Jose%CC%81"] {
+        pool.ask("a", json!({"solver": 1}), &[("Usher-User", user)])
+            .await
+            .problem(403, "DENIED_BY_RULE");
+    }
+    pool.job("b", 1, &[("Usher-User", "eve")]).await.expect(200);
+    pool.ask("c", json!({"solver": 1}), &[ANN]).await.expect(200);
+    pool.ask("d", json!({"solver": 1}), &[ROB])
+        .await
+        .problem(409, "RULE_LIMIT_REACHED");
+    assert_eq!(pool.level().await, [8, 3, 0, 0, 5]);
+}
+
+#[tokio::test]
+async fn an_edit_is_possible_after_the_amount_fell_below_the_reservations() {
+    let pool = Pool::of_cores().await;
+    let reserve =
+        |count| json!({"effect": "reserve", "unit": "cores", "count": count, "match": {"projects": ["wing"]}});
+    pool.put_rules(json!({"rules": [reserve(6)]})).await.expect(200);
+    let lower = pool
+        .server
+        .request("PATCH", &pool.path("units"))
+        .json(&json!({"own": {"cores": 4}}));
+    Answer::of(lower).await.expect(200);
+    let leaver = json!({"effect": "deny", "match": {"system_users": ["leaver"]}});
+    pool.put_rules(json!({"rules": [leaver, reserve(6)]})).await.expect(200);
+    assert_eq!(
+        field_of(pool.put_rules(json!({"rules": [reserve(7)]})).await),
+        "rules[0].count"
+    );
+}
+
+#[tokio::test]
+async fn a_process_passes_a_saving_and_each_user_of_its_host_has_tickets() {
+    let mut terms = Pool::cores();
+    terms["sessions_per_holder_max"] = 2.into();
+    let pool = Pool::with(terms, Options::default()).await;
+    pool.put_rules(json!({"patience_seconds": 0, "rules": []}))
+        .await
+        .expect(200);
+    pool.process("window", "1", 1, &[ANN]).await.expect(200);
+    pool.join("large", 8, 1).await;
+    for job in ["first", "second"] {
+        pool.process(job, "1", 1, &[ROB, WAIT]).await.expect(202);
+    }
+    assert_eq!(
+        pool.process("third", "1", 1, &[ROB, WAIT]).await.body["code"],
+        "QUEUE_FULL"
+    );
+    pool.process("colleague", "1", 1, &[ANN, WAIT]).await.expect(202);
+    pool.process("window", "2", 1, &[ANN]).await.expect(200);
+}
+
+#[tokio::test]
+async fn a_ticket_whose_connection_ends_is_passed_over_and_an_admin_ends_it() {
+    let pool = Pool::of_cores().await;
+    let running = pool.run("running", 8).await;
+    let dead = pool.join("dead", 8, 1).await;
+    let next = pool.join("next", 8, 2).await;
+    until("a poll that is cut off while the node holds it", async || {
+        let _ = tokio::time::timeout(Duration::from_millis(200), pool.poll(&dead, 25)).await;
+        (pool.tickets().await[0]["state"] == "missed").then_some(())
+    })
+    .await;
+    pool.server.release(&running).await.expect(200);
+    assert_eq!(pool.poll(&next, 0).await.expect(200)["ready"], true);
+
+    let body = json!({"id": pool.tickets().await[0]["id"]});
+    let end = async || pool.server.post(&pool.path("end-ticket"), body.clone()).await;
+    assert_eq!(end().await.expect(200)["total"], 1);
+    end().await.problem(404, "NOT_FOUND");
+}
+
+#[tokio::test]
+async fn a_waiting_job_meets_edited_rules() {
+    let pool = Pool::of_cores().await;
+    pool.run("running", 8).await;
+    pool.join("first", 1, 1).await;
+    let urgent = pool.join("urgent", 1, 2).await;
+    let rule = json!({"effect": "priority", "priority": 1, "match": {"hosts": ["urgent"]}});
+    pool.put_rules(json!({"rules": [rule]})).await.expect(200);
+    pool.poll(&urgent, 0).await.problem(404, "NOT_FOUND");
+    assert_eq!(pool.join("urgent", 1, 1).await, urgent);
+}
+
+#[tokio::test]
+async fn the_key_shows_the_use_and_names_only_on_request() {
+    let pool = Pool::of_cores().await;
+    pool.job("a", 8, &[ANN]).await.expect(200);
+    pool.join("b", 1, 1).await;
+    let body = json!({"license_key": pool.sold.key, "with_use": true});
+    let status = async || pool.server.public("POST", "/licenses/check", &body).await.expect(200)["use"].take();
+    let seen = status().await;
+    assert_eq!(
+        [&seen["units"][1]["in_use"], &seen["waiting"], &seen["holders"]],
+        [&json!(8), &json!(1), &Value::Null]
+    );
+    pool.put_rules(json!({"show_names": true, "rules": []}))
+        .await
+        .expect(200);
+    assert_eq!(status().await["holders"][0]["system_user"], "ann");
+    pool.server
+        .post(&pool.path("suspend"), json!({"reason": "unpaid"}))
+        .await
+        .expect(200);
+    assert_eq!(status().await["holders"], Value::Null);
+
+    let trial = Pool::with(json!({"trial_seconds": 86_400}), Options::default()).await;
+    let body = json!({"license_key": trial.sold.key, "with_use": true});
+    assert_eq!(
+        trial
+            .server
+            .public("POST", "/licenses/check", &body)
+            .await
+            .expect(200)
+            .get("use"),
+        None
+    );
+}
+
+#[tokio::test]
+async fn a_scheduler_counts_for_a_group_and_keeps_its_token_while_the_old_key_works() {
+    let pool = Pool::of_cores().await;
+    pool.import("GROUP cfd ann\nRESERVE 3 cores GROUP cfd").await;
+    let token = pool.server.post(&pool.path("free-token"), json!({})).await.expect(200)["token"].take();
+    pool.server
+        .post(&pool.path("rotate-key"), json!({"old_key_until": "2099-01-01"}))
+        .await
+        .expect(200);
+    let free = async |group: Option<&str>| {
+        pool.server
+            .public(
+                "POST",
+                "/licenses/free",
+                &json!({"token": token, "unit": "Cores", "group": group}),
+            )
+            .await
+    };
+    assert_eq!(
+        free(None).await.expect(200),
+        json!({"unit": "cores", "free": 5, "amount": 8})
+    );
+    assert_eq!(free(Some("CFD")).await.expect(200)["free"], 8);
+    assert_eq!(field_of(free(Some("other")).await), "group");
+    pool.server
+        .post(&pool.path("end-previous-key"), json!({}))
+        .await
+        .expect(200);
+    free(None).await.problem(401, "TOKEN_INVALID");
+}

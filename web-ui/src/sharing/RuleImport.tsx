@@ -1,0 +1,115 @@
+// Reads an options file of FlexNet or RLM, shows what becomes of it, and replaces the rules.
+import { Button, Checkbox, FileButton, Group, Text } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
+import { useState } from 'react';
+import { api, body, type Problem, type Schemas } from '../api/client';
+import type { Rules } from '../api/sharing';
+import { quantity } from '../format/refusal';
+import { effectText, matchLines } from '../format/rules';
+import { FormDialog } from '../ui/FormDialog';
+import { useOpenedRules, useSaveRules } from './useSaveRules';
+
+/** Of a larger file, the server gets enough to name its limit. */
+const BYTES_MAX = 530_000;
+const RESULTS = { left_out: 'is left out', differs: 'may decide differently', not_needed: 'needs no rule' };
+
+const [UTF_8, WINDOWS] = [new TextDecoder(), new TextDecoder('windows-1252')];
+
+async function textOf(file: File): Promise<string> {
+  const bytes = new Uint8Array(await file.slice(0, BYTES_MAX).arrayBuffer());
+  const marked = { 255: 'utf-16le', 254: 'utf-16be' }[bytes[0] as 254 | 255];
+  if (marked) return new TextDecoder(marked).decode(bytes);
+  // Old files have some lines in a Windows code page.
+  let [text, start] = ['', 0];
+  for (let end = 1; end <= bytes.length; end++) {
+    if (end < bytes.length && bytes[end - 1] !== 10 && bytes[end - 1] !== 13) continue;
+    const line = bytes.subarray(start, end);
+    const read = UTF_8.decode(line);
+    text += read.includes('\ufffd') ? WINDOWS.decode(line) : read;
+    start = end;
+  }
+  return text;
+}
+
+export function RuleImport({ license, rules, onClose }: { license: string; rules: Rules; onClose: () => void }) {
+  const base = useOpenedRules(rules);
+  const save = useSaveRules(license, base, onClose);
+  const [isPartial, setPartial] = useState(false);
+  const [problem, setProblem] = useState<string>();
+  const read = useMutation<Schemas['TranslatedRules'], Problem, File>({
+    mutationFn: async (file) => {
+      const request = { params: { path: { id: license } }, body: { file: await textOf(file) } };
+      return body(api.POST('/api/v1/licenses/{id}/rules/translate', request));
+    },
+    onMutate: () => {
+      setPartial(false);
+      setProblem(undefined);
+    },
+  });
+  const made = read.data;
+  const submit = () => {
+    if (!made) return setProblem('Choose a file first.');
+    if (made.left_out > 0 && !isPartial) return setProblem('Correct the file, or accept that lines are left out.');
+    save.mutate({ groups: made.groups, rules: made.rules, combine: true });
+  };
+  return (
+    <FormDialog
+      title="Import an options file"
+      submit="Replace the rules"
+      busy={save.isPending || read.isPending}
+      error={read.error ?? save.error}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <Group gap="xs">
+        <FileButton onChange={(file) => file && read.mutate(file)}>
+          {(props) => (
+            <Button {...props} variant="default" data-autofocus>
+              Choose a file
+            </Button>
+          )}
+        </FileButton>
+        <Text size="sm" c="dimmed">
+          {read.variables?.name ?? 'Of FlexNet or RLM'}
+        </Text>
+      </Group>
+      {made && (
+        <>
+          {made.notes.map(({ line, text, result, reason }) => (
+            <Text key={line} size="sm" style={{ overflowWrap: 'anywhere' }}>
+              <b>
+                Line {line} {RESULTS[result]}:
+              </b>{' '}
+              {reason}. <span className="mono dim">{text}</span>
+            </Text>
+          ))}
+          <details>
+            <summary>
+              {quantity(made.rules.length, 'rule')} and {quantity(made.groups.length, 'group')} replace{' '}
+              {quantity(base.rules.length, 'rule')} and {quantity(base.groups.length, 'group')}
+            </summary>
+            <ol>
+              {made.rules.map((rule) => (
+                <li key={JSON.stringify(rule)}>
+                  {effectText(rule)}: {rule.match ? matchLines(rule.match).join('; ') : 'everyone'}
+                </li>
+              ))}
+            </ol>
+          </details>
+          {made.left_out > 0 && (
+            <Checkbox
+              label={`Leave out ${quantity(made.left_out, 'line')}`}
+              checked={isPartial}
+              onChange={(event) => setPartial(event.currentTarget.checked)}
+            />
+          )}
+        </>
+      )}
+      {problem && !isPartial && (
+        <Text size="sm" role="alert">
+          {problem}
+        </Text>
+      )}
+    </FormDialog>
+  );
+}

@@ -1,0 +1,27 @@
+// Of many units, the busiest and a search for the others.
+import { TextInput } from '@mantine/core';
+import { useState } from 'react';
+import type { UnitLevel } from '../api/sharing';
+
+const SHOWN = 17;
+
+const share = ({ in_use, set_aside, amount }: UnitLevel) => (in_use + set_aside) / Math.max(1, amount);
+
+export function useUnitSearch(units: UnitLevel[]) {
+  const [text, setText] = useState('');
+  if (units.length <= SHOWN) return { shown: units, search: null };
+  const found = units.filter(({ unit }) => unit.includes(text.trim().toLowerCase()));
+  const busiest = new Set(found.toSorted((one, other) => share(other) - share(one)).slice(0, SHOWN));
+  const search = (
+    <TextInput
+      type="search"
+      label="Find a unit"
+      description={
+        found.length > SHOWN ? `These are the ${SHOWN} busiest of ${found.length}.` : `Found: ${found.length}`
+      }
+      value={text}
+      onChange={(event) => setText(event.currentTarget.value)}
+    />
+  );
+  return { shown: found.filter((unit) => busiest.has(unit)), search };
+}
