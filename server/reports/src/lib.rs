@@ -8,4 +8,5 @@ pub mod audit_export;
 pub mod figures;
 pub mod history;
 pub mod refusals;
+pub mod sites;
 pub mod state;

@@ -27,7 +27,7 @@ use super::cache::{Key, RECORDS_MAX};
 use super::period_records::{Bounds, PeriodRecords, too_many};
 use super::scan::{decode, scan};
 use super::sharing::visit_grants;
-use super::site_usage as usage;
+use crate::sites::hours as usage;
 use crate::state::ReportsApi;
 
 /// The maximum period of a call.

@@ -7,7 +7,6 @@ mod period_records;
 pub(crate) mod retention;
 mod scan;
 pub(crate) mod sharing;
-pub mod site_usage;
 pub(crate) mod summary;
 pub(crate) mod usage;
 

@@ -136,7 +136,7 @@ pub(crate) async fn get_usage(
             .map(|row| (row.hour, UsageHour::of(&row, true))),
     );
     let mut items = BTreeMap::from_iter(items);
-    for used in crate::history::site_usage::imported(api.cluster(), license) {
+    for used in crate::sites::hours::imported(api.cluster(), license) {
         let hour = Hour::new(used.hour);
         if hours.contains(&hour) {
             items

@@ -19,7 +19,7 @@ use usher_api::http::time::{Timestamp, end};
 use usher_node::documents::Transaction;
 use usher_node::signer::{point, seconds};
 use usher_reports::history::license_history::{PERIOD_MAX, figures};
-use usher_reports::history::site_usage::{BLOCK_HOURS, Total, import};
+use usher_reports::sites::hours::{BLOCK_HOURS, Total, import};
 use usher_reports::state::ReportsApi;
 use utoipa::ToSchema;
 

@@ -1,0 +1,3 @@
+//! The usage that sites report.
+
+pub mod hours;
