@@ -90,7 +90,12 @@ fn a_session_is_found_by_its_secret_and_its_public_name_live_or_ended() {
         rows.retain(|row| {
             !matches!(
                 row,
-                Row::Session(_) | Row::SessionUser(_) | Row::Loan(_) | Row::SessionMachine(_) | Row::Holding(_)
+                Row::Session(_)
+                    | Row::SessionUser(_)
+                    | Row::Loan(_)
+                    | Row::SessionMachine(_)
+                    | Row::SessionComputer(_)
+                    | Row::Holding(_)
             )
         });
         rows.extend(

@@ -2,12 +2,13 @@
 
 use licensing::actor::Actor;
 use licensing::audit::{AuditEvent, AuditLeaf};
+use licensing::catalogue::LicenseStatus;
 use licensing::catalogue::{PlanSetting, PlanSettings};
 use licensing::command::{Command, Entry, Proposal};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use licensing::row::Table;
-use licensing::sharing::Turn;
+use licensing::sharing::{Counting, Effect, Turn, UnitChange};
 use licensing::time::At;
 use licensing::version::Feature;
 use proptest::prelude::*;
@@ -19,7 +20,11 @@ use crate::random::lists::{Key, listed};
 use crate::random::{Caller, START, activations, cluster, config, proposal, sharing};
 
 /// The outcome of a proposal, and the changes that the audit log shows for it.
-fn results(ledger: &mut Ledger, at: At, proposal: Proposal) -> (Outcome, Vec<AuditEvent>) {
+fn results(ledger: &mut Ledger, at: At, mut proposal: Proposal) -> (Outcome, Vec<AuditEvent>) {
+    // Version 4 records it differently if an admin ends a ticket.
+    if matches!(proposal.command, Command::LeaveQueue { .. }) {
+        proposal.actor = Actor::Client;
+    }
     let outcome = ledger.apply(&Entry::at(at, vec![proposal])).remove(0).outcome;
     let records = ledger.take_changes().audit.into_iter();
     let events = records.map(|record| AuditLeaf::decode(&record.leaf).unwrap().into_parts().0.event);
@@ -29,18 +34,38 @@ fn results(ledger: &mut Ledger, at: At, proposal: Proposal) -> (Outcome, Vec<Aud
 }
 
 /// Whether version 4 is meant to decide differently: a site's new key spends moves, and a lost endless permit is a ghost,
-/// like a session that a customer ends.
+/// like a session that a customer ends. A pool can have additions, and a revoked one frees its activations.
 fn has_new_rule(ledger: &Ledger, Proposal { actor, command, .. }: &Proposal) -> bool {
     let is_customers = matches!(actor, Actor::Person(_) | Actor::Token(_)) && !ledger.is_staff(*actor);
+    let is_revoked_pool = |id| {
+        ledger.site().is_some()
+            && ledger
+                .license(id)
+                .is_some_and(|it| matches!(it.status, LicenseStatus::Revoked { .. }))
+    };
     match command {
+        _ if ledger
+            .licenses(None)
+            .any(|it| is_revoked_pool(it.id) && ledger.seats_in_use(it.id) > 0) =>
+        {
+            true
+        }
         Command::RevokeSession { .. } | Command::UnassignSeat { .. } | Command::ReplaceKey(_) if is_customers => true,
+        // A customer may have ended it through another command.
+        Command::RevokeSession { session, .. } if ledger.session(*session).is_none() => ledger.is_staff(*actor),
         Command::ReplaceKey(replace) => ledger.site().is_some() && ledger.running_permits(replace.license) > 0,
+        Command::ChangeUnits(change) => ledger.site().is_some() && !matches!(change.change, UnitChange::Own(_)),
+        Command::SetExtraSeats { .. } => ledger.site().is_some(),
+        Command::RevokeLicense { license, .. } => ledger.site().is_some() && ledger.running_permits(*license) > 0,
         Command::CheckPermit(check) => {
             let is_full = ledger
                 .seats(check.license)
                 .is_some_and(|seats| seats.in_use >= seats.limit);
             is_full && check.presented.until.is_none() && ledger.could_recreate(check)
         }
+        Command::InstallGrant(_) | Command::InstallGrantWith(_) | Command::InstallGrantWithUnits(_) => ledger
+            .licenses(None)
+            .any(|it| !ledger.current_units(it.id).additions.is_empty()),
         _ => false,
     }
 }
@@ -57,6 +82,21 @@ fn turns(ledger: &Ledger) -> Vec<Turn> {
 fn is_milder_now(outcome: &Outcome) -> bool {
     matches!(outcome, Outcome::Rejected(Rejection::QueueFull { .. }))
         || format!("{outcome:?}").contains("the rules reserve")
+}
+
+/// From version 4, a reservation serves only those sessions of a holder that match it.
+fn has_holder_beside_reservations(ledger: &Ledger) -> bool {
+    ledger.licenses(None).any(|license| {
+        let rules = ledger.rules(license.id).into_iter().flat_map(|row| &row.rules.rules);
+        let reserved: Vec<_> = rules
+            .filter(|it| matches!(it.effect, Effect::Reserve(_)))
+            .map(|it| &it.counter)
+            .collect();
+        let mut charges = ledger
+            .holdings_of(license.id)
+            .flat_map(|holding| &holding.demand.charges);
+        charges.any(|it| it.counting == Counting::Largest && (it.reserve.is_some() || reserved.contains(&&it.counter)))
+    })
 }
 
 proptest! {
@@ -76,7 +116,7 @@ proptest! {
         results(&mut new, START, proposal(Actor::System, cluster::raise(4)));
         for event in run.events {
             for (at, asked) in caller.proposals(event, &old).into_iter().take(30) {
-                if has_new_rule(&old, &asked) {
+                if has_new_rule(&old, &asked) || has_holder_beside_reservations(&old) {
                     return Ok(());
                 }
                 let mut newest = asked.clone();
@@ -85,6 +125,7 @@ proptest! {
                     newest.command = listed(newest.command, Key::Current, &new);
                 }
                 let had_saving = turns(&old).contains(&Turn::Saving);
+
                 let (expected, found) = (results(&mut old, at, asked), results(&mut new, at, newest));
                 let differs = found != expected || turns(&old) != turns(&new);
                 if differs && (had_saving || turns(&old).contains(&Turn::Saving) || is_milder_now(&expected.0)) {

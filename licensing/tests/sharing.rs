@@ -69,7 +69,10 @@ impl Seen {
             match AuditLeaf::decode(&record.leaf).unwrap().into_parts().0.event {
                 AuditEvent::LeftQueue { cause, .. } => self.note(&variant_name(&cause), true),
                 AuditEvent::Ended { .. } => {
-                    self.note("ended by a grant", matches!(command, Command::InstallGrantWithUnits(_)));
+                    self.note(
+                        "ended by a grant",
+                        matches!(command, Command::InstallGrantWithUnits(_) | Command::PutGrant(_)),
+                    );
                 }
                 AuditEvent::Charged {
                     license, no, waited, ..
@@ -113,6 +116,15 @@ impl Seen {
         if let Outcome::Rejected(rejection) = outcome {
             self.note(&variant_name(rejection), true);
         }
+        let mut plans = ledger.plans(None).map(|plan| ledger.plan_settings(plan.id));
+        self.note(
+            "outlasted an addition of a grant",
+            plans.any(|it| it.additions.iter().any(|it| it.has_ended)),
+        );
+        self.note(
+            "had a further unit",
+            ledger.licenses(None).any(|it| !ledger.own_units(it.id).is_empty()),
+        );
         let is_set_back = matches!(command, Command::BeginEpochFrom(begin) if begin.cause.set_back_to().is_some());
         for license in ledger.licenses_with_tickets() {
             self.note("waited through a set-back", is_set_back);
@@ -191,6 +203,10 @@ fn the_random_commands_reach_every_state_of_sharing() {
         "Ready",
         "Missed",
         "GaveUp",
+        "Ended",
+        "ComputerLimitReached",
+        "outlasted an addition of a grant",
+        "had a further unit",
         "Lapsed",
         "Refused",
         "granted beside a saving",

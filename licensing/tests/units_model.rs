@@ -48,6 +48,7 @@ impl World {
                 terms: unit_terms(dice),
                 rules,
                 combine: combine == Some(true),
+                inherits: combine.is_none(),
                 jobs: Vec::new(),
             },
             now: START,

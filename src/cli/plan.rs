@@ -1,6 +1,7 @@
 //! `usher plan`: manages plans, the tiers of a product.
 
 use clap::{Args, Subcommand};
+use licensing::catalogue::PlanSettings;
 use serde_json::{Value, json};
 
 use super::Answered;
@@ -190,6 +191,16 @@ const KIND: Kind = Kind {
         ("units", unit_flags::units),
         ("counted features", unit_flags::features),
         ("default use", unit_flags::default_use_of),
+        ("computers per user", |item| {
+            let most = item["computers_per_user"]
+                .as_u64()
+                .unwrap_or(PlanSettings::COMPUTERS_PER_USER.into());
+            Cell::new(if item["holder"] == "system_user" {
+                most.to_string()
+            } else {
+                String::new()
+            })
+        }),
         ("trial", |item| setting(item, "trial_seconds", "")),
         ("trial key", |item| cell(item, "/trial_key").styled(Style::Strong)),
         ("trial license", |item| cell(item, "/trial_license")),

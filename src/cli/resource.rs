@@ -212,8 +212,16 @@ impl Kind {
     /// Writes the details of an item, and a remark for people below them.
     pub(super) fn show_with(&self, output: Output, item: &Value, remark: &str) -> Answered {
         let lines = || self.lines.iter().map(|(name, read)| (*name, read(item)));
-        Ok(output.answer(item, |page| page.details(&lines().collect::<Vec<_>>()) + remark)?)
+        output.answer(item, |page| page.details(&lines().collect::<Vec<_>>()) + remark)?;
+        remark_on_sites(item);
+        Ok(())
     }
+}
+
+/// Says what a license or a plan means for the sites that it is granted to.
+pub(super) fn remark_on_sites(item: &Value) {
+    let notices = item["site_notices"].as_array().into_iter().flatten();
+    notices.filter_map(Value::as_str).for_each(super::output::remark);
 }
 
 /// A member as text; empty if it is absent or null.

@@ -6,8 +6,9 @@ use serde_json::{Value, json};
 use super::Answered;
 use super::connection::Connection;
 use super::output::{Cell, Output};
-use super::resource::{Kind, Paging, cell, minute, span, state, text};
+use super::resource::{Kind, Listing, Paging, cell, minute, span, state, text};
 use super::unit_flags::counts;
+use crate::client::{Call, CallError, Client};
 
 /// Manage sessions: who holds seats now, and how sessions ended
 #[derive(Debug, Args)]
@@ -32,11 +33,16 @@ enum Verb {
     #[command(after_help = "\
 Examples:
   usher session list --license lic_…
+  usher session list --search ann
   usher session list --all -o json")]
     List {
         /// Only sessions of this license
         #[arg(long, value_name = "ID")]
         license: Option<String>,
+
+        /// Only sessions with this text in their user, project, host, instance or application
+        #[arg(long, value_name = "TEXT")]
+        search: Option<String>,
 
         #[command(flatten)]
         paging: Paging,
@@ -61,6 +67,49 @@ Example:
         #[arg(long)]
         reason: String,
     },
+    /// End all sessions that a job has left behind, for a scheduler's epilog
+    #[command(after_help = "\
+Example:
+  usher session end-job slurm-4711 --license lic_…
+
+The job names itself with USHER_INSTANCE. It is no error if it has left nothing.")]
+    EndJob {
+        /// The job's instance
+        instance: String,
+
+        /// The license that the job has used
+        #[arg(long, value_name = "ID")]
+        license: String,
+    },
+}
+
+/// Revokes those sessions of a license that `search` finds and `is_meant` accepts, except loans. Returns them.
+pub(super) async fn revoke_all(
+    client: &Client,
+    (license, search): (&str, &str),
+    is_meant: impl Fn(&Value) -> bool,
+    reason: &str,
+) -> Result<Vec<Value>, CallError> {
+    let call = || {
+        Call::get(KIND.path)
+            .with("license", Some(license))
+            .with("search", Some(search))
+    };
+    let (found, body) = (
+        Listing::fetch(client, &Paging::all(), ("cursor", "next_cursor"), call)
+            .await?
+            .items,
+        json!({"reason": reason}),
+    );
+    let mut revoked = Vec::new();
+    for session in found.iter().filter(|it| is_meant(it) && it["borrowed_until"].is_null()) {
+        match KIND.act(client, &text(session, "/session"), "revoke", &body).await {
+            // It has ended meanwhile.
+            Err(error) if error.code().is_some_and(|code| code.starts_with("SESSION_")) => {}
+            answer => revoked.push(answer?),
+        }
+    }
+    Ok(revoked)
 }
 
 /// How sessions are shown.
@@ -123,8 +172,20 @@ impl Noun {
     pub(super) async fn run(self, output: Output) -> Answered {
         let client = self.connection.client()?;
         let item = match self.verb {
-            Verb::List { license, paging } => {
-                return KIND.list(&client, output, &paging, &[("license", license)]).await;
+            Verb::List {
+                license,
+                search,
+                paging,
+            } => {
+                return KIND
+                    .list(&client, output, &paging, &[("license", license), ("search", search)])
+                    .await;
+            }
+            Verb::EndJob { instance, license } => {
+                let is_own = |session: &Value| session["client"]["instance"] == instance;
+                let ended = revoke_all(&client, (&license, &instance), is_own, "its job has ended").await?;
+                let said = format!("Sessions ended: {}.\n", ended.len());
+                return Ok(output.answer(&json!({"items": ended}), |_| said)?);
             }
             Verb::Show { session } => KIND.get(&client, &session).await?,
             Verb::Revoke { session, reason } => {

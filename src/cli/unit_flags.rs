@@ -34,7 +34,7 @@ pub(super) fn count(text: &str) -> Result<(String, Value), String> {
 }
 
 /// `cores=64` or `cores=64:largest`.
-fn unit(text: &str) -> Result<(String, Value), String> {
+pub(super) fn unit(text: &str) -> Result<(String, Value), String> {
     let (name, value) = named(text, "cores=64")?;
     let unit = match value.split_once(':') {
         None => json!({"amount": number(value, "cores=64")?}),

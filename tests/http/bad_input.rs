@@ -97,7 +97,7 @@ impl Fixture {
     fn valid(&self, schema: &str) -> Value {
         let terms = json!({
             "seats": 1, "overage_max": 0, "ttl_seconds": 360, "heartbeat_seconds": 300, "offline": "lenient",
-            "grace_seconds": 60, "offline_start": false, "ghosts_max": 1, "sessions_per_holder_max": 1, "holder": "fingerprint",
+            "grace_seconds": 60, "offline_start": false, "ghosts_max": 1, "sessions_per_holder_max": 1, "holder": "fingerprint", "computers_per_user": 1,
             "entitlements": {"gpu": true}, "borrow_days": 0, "seat": "activation", "offline_for_seconds": 60,
             "check_every_seconds": 10, "free_after_seconds": 600, "moves": 1, "moves_period_seconds": 60,
             "allow_chosen_fingerprints": true, "list_machines": true, "trial_seconds": 60,
@@ -295,7 +295,7 @@ fn valid_for_sharing(schema: &str, seat: &Value) -> Option<Value> {
     Some(match schema {
         "WaitRequest" => json!({"ticket": seat["session_id"], "position": 1, "seconds": 0}),
         "FreeRequest" => json!({"token": "free_0", "unit": "cores", "group": "cfd"}),
-        "OwnUnits" => json!({"if_version": 1, "own": {"cores": 1}}),
+        "OwnUnits" => json!({"if_version": 1, "own": {"cores": 1}, "units": {}, "remove_units": []}),
         "NewAddition" => json!({"unit": "cores", "count": 1, "until": "2999-01-01"}),
         "WhichAddition" | "WhichTicket" => json!({"id": "1"}),
         "OptionsFile" => json!({"file": "NOLOG IN"}),
@@ -413,7 +413,7 @@ fn wrong_values(name: &str, valid: &Value) -> Vec<String> {
         Value::Number(_) => &["-1", "1.5", "1e30", "18446744073709551616", "\"1\"", "true", "{}"],
         Value::Bool(_) if name == "list_machines" => &["0", "\"true\"", "{}"],
         Value::Bool(_) => &["0", "\"true\"", "null", "{}"],
-        Value::Array(_) if ["features", "license_keys", "remove_entitlements"].contains(&name) => {
+        Value::Array(_) if ["features", "license_keys", "remove_entitlements", "remove_units"].contains(&name) => {
             &["{}", "\"GPU\"", "null", "[null]", "[5]", "[\"\"]"]
         }
         Value::Array(names) if name == "groups" && !names.is_empty() => &["{}", "\"cfd\"", "[null]", "[5]", "[\"\"]"],

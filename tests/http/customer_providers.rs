@@ -135,7 +135,10 @@ async fn rules_get_the_groups_of_the_claim_and_a_token_without_them_evades_no_de
         world.acquire("laptop", Some(&token)).await.status
     };
     assert_eq!(status(json!({"groups": ["Staff"]})).await, 200);
+    let warnings = async || world.server.get(&path).await.expect(200)["warnings"].take();
+    assert_eq!(warnings().await[0]["field"], "groups[0].name");
     assert_eq!(status(json!({"groups": ["Staff", "Interns"]})).await, 403);
+    assert_eq!(warnings().await, Value::Null);
     assert_eq!(status(json!({"_claim_names": {"groups": "src1"}})).await, 403);
 
     let renamed = world

@@ -90,5 +90,5 @@ async fn the_document_has_the_limits_of_a_plans_numbers() {
             tried += 1;
         }
     }
-    assert_eq!(tried, 15 * 4, "every number of a plan has bounds");
+    assert_eq!(tried, 16 * 4, "every number of a plan has bounds");
 }

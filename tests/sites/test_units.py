@@ -30,7 +30,6 @@ def test_pools_divide_the_granted_units_and_shrink_with_them(world: World) -> No
     units = {"units": {"cores": {"amount": 8}}, "counted_features": {"solver": {"unit": "cores", "cost": 4}}}
     change(vendor, "PATCH", "/plans/cad:pro", units)
     change(vendor, "PATCH", f"/licenses/{sold}/units", {"own": {"cores": 16}})
-    change(vendor, "POST", f"/licenses/{sold}/add-units", {"unit": "cores", "count": 100, "until": "2099-01-01"})
     site.usher("grant request --out 1.request")
     vendor.usher(f"grant issue 1.request --license {sold} --out 1.grant")
     granted = site.usher("grant install 1.grant")["grant"]["licenses"][0]

@@ -40,6 +40,10 @@ class Installation:
     def usher(self, arguments: str, node: int = 1) -> Any:
         return json.loads(self.run(f"usher -o json {arguments}", node) or "null")
 
+    def said(self, arguments: str) -> str:
+        """All that a command prints, in one line."""
+        return " ".join(self.run(f"exec 2>&1; usher {arguments}").split())
+
     def refuses(self, arguments: str, reason: str) -> None:
         done = self.shell(f"usher {arguments}")
         assert done.returncode != 0 and reason in " ".join(done.stderr.split()), done.stdout + done.stderr
@@ -72,6 +76,13 @@ class Installation:
         server.spawn()
         # This process cannot reach the server's network.
         until(lambda: server.check_runs() and self.shell(f"usher product list --url {server.url}").returncode == 0)
+
+    def leader(self) -> int:
+        def named() -> int:
+            nodes = json.loads(self.get(f"{self.url()}/api/v1/cluster"))["nodes"]
+            return next((int(node["name"][-1]) for node in nodes if node["role"] == "leader"), 0)
+
+        return until(named)
 
     def metrics(self) -> str:
         return self.get(f"http://{self.nodes[1].addresses.ops}/metrics")

@@ -189,7 +189,8 @@ fn words_of_the_glossary_are_not_misused() {
 fn the_command_line_reads_only_members_that_exist() {
     let openapi = std::fs::read_to_string(root().join("docs/openapi.json")).unwrap();
     // Of JSON that is not an answer of the API.
-    let own = "value hours peaks what_if idle forecast node_id api admin_token pid x good trial_key";
+    let own = "value hours peaks what_if idle forecast node_id api admin_token pid x good trial_key unit_days \
+               activation_days unassigned has_unnamed_sessions";
     let exists = |name: &str| openapi.contains(&format!("\"{name}\":")) || own.split(' ').any(|other| other == name);
     let files = sources(&root().join("src/cli"), &[".rs"]);
     let found = lines(&files, |line| {

@@ -11,9 +11,9 @@ from usher_client._jws import Unverified
 from usher_client._strict_json import Members, one_of, refuse, whole
 from usher_client._trust import Roots, _certified_signer, _check_dates, _read_chain
 
-BYTES_MAX = 32 * 1024
+BYTES_MAX = 128 * 1024
 LICENSES_MAX = 16
-OPTIONAL = {"ghosts_max"}
+OPTIONAL = {"ghosts_max", "ver"}
 
 # Returns None for an invalid value.
 Reader = Callable[[Any], Any]
@@ -69,6 +69,7 @@ GRANT: dict[str, Reader] = {
     "customer": TEXT,
     "seen": lambda value: read(Members(value, "seen"), SEEN),
     "licenses": licenses,
+    "ver": whole(32),
 }
 
 

@@ -13,6 +13,9 @@ use crate::verify_error::{Artefact, Part, VerifyError};
 /// The maximum length of a certificate, a permit or a session token 2 in bytes.
 pub const ARTEFACT_BYTES_MAX: usize = 8 * 1024;
 
+/// The maximum length of a grant's last line.
+pub const GRANT_BYTES_MAX: usize = 128 * 1024;
+
 /// The maximum length of a session token or a user token in bytes.
 pub const SESSION_TOKEN_BYTES_MAX: usize = 1024;
 
@@ -56,7 +59,8 @@ impl Typ {
         match self {
             Self::Issuer | Self::Endless | Self::Session2 | Self::Permit => ARTEFACT_BYTES_MAX,
             Self::Session | Self::User | Self::TreeHead | Self::AuditPage => SESSION_TOKEN_BYTES_MAX,
-            Self::Request | Self::Grant => 32 * 1024,
+            Self::Request => 32 * 1024,
+            Self::Grant => GRANT_BYTES_MAX,
             Self::Usage => 1_000_000,
         }
     }

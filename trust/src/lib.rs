@@ -49,7 +49,7 @@ pub use hardware::{bound_hardware, chosen_part, is_same_machine};
 pub use issue::{SessionSigner, SignError, issue_certificate, issue_endless_certificate, sign_session};
 pub use issuer::{IssuerClaims, IssuerLimits, LimitExceeded};
 pub use json::JsonError;
-pub use jws::{ARTEFACT_BYTES_MAX, SESSION_TOKEN_BYTES_MAX, TooLong, is_artefact};
+pub use jws::{ARTEFACT_BYTES_MAX, GRANT_BYTES_MAX, SESSION_TOKEN_BYTES_MAX, TooLong, is_artefact};
 pub use key::{KeyId, ParseKeyIdError, PublicKey, PublicKeyError, SigningKey};
 pub use name::{
     ActivationName, ClusterId, CustomerId, LicenseId, NameError, PersonId, PlanCode, ProductCode, SessionName,
@@ -60,10 +60,10 @@ pub use roots::{RootSet, RootSetError};
 pub use session::{EntitlementValue, LicenseDates, OfflineMode, SessionClaims, SessionFault};
 pub use session_use::SessionUse;
 pub use site::{
-    AuditHash, Continuation, GRANT_LICENSES_MAX, GrantClaims, GrantedActivation, GrantedFeature, GrantedLicense,
-    GrantedUnit, GrantedUnits, Holder, LicenseUsage, RequestClaims, SiteFileError, SiteState, UsageClaims, UsedHour,
-    VerifiedGrant, issue_grant, read_grant_unverified, sign_request, sign_usage, site_file_kind, verify_grant,
-    verify_request, verify_usage,
+    ActivationDay, AuditHash, Continuation, GRANT_LICENSES_MAX, GrantClaims, GrantedActivation, GrantedAddition,
+    GrantedFeature, GrantedLicense, GrantedUnit, GrantedUnits, Holder, LicenseUsage, RequestClaims, SiteFileError,
+    SiteState, UnitDay, UsageClaims, UsedDays, UsedHour, VerifiedGrant, issue_grant, read_grant_unverified,
+    sign_request, sign_usage, site_file_kind, verify_grant, verify_request, verify_usage,
 };
 pub use time::{CLOCK_TOLERANCE, PathLength, Seconds, Seq, UnixSeconds};
 pub use user::{UserClaims, UserTokenError, sign_user, verify_user};

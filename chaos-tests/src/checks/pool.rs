@@ -1,5 +1,5 @@
-//! A shared pool: the jobs that hold cores stay within its amount, its reservation and its maximum, and no ticket loses
-//! its place. Each job is a holder.
+//! A shared pool: the jobs that hold cores stay within its amount, its reservation and its maximum, no ticket loses its
+//! place, and tickets are served in order. Each job is a holder.
 
 use std::collections::BTreeMap;
 
@@ -33,6 +33,8 @@ pub enum Project {
 pub struct Job {
     pub cores: u64,
     pub project: Project,
+    /// When it began its first call.
+    pub begun: Us,
 }
 
 /// An answer about a ticket.
@@ -42,6 +44,7 @@ pub struct SeenPlace {
     pub answered: Us,
     /// `None` if the ticket was not found.
     pub position: Option<u64>,
+    pub is_ready: bool,
 }
 
 /// What the clients of a pool saw.
@@ -93,6 +96,14 @@ pub fn pool(seen: &PoolHistory, terms: &PoolTerms) -> Vec<String> {
     for (job, places) in &seen.places {
         broken.extend(lost_place(places, terms).map(|lost| format!("TicketsKeepTheirPlace: {job} saw {lost:?}")));
     }
+    for (life, (waiting, places)) in sessions
+        .values()
+        .flat_map(|life| seen.places.iter().map(move |it| (life, it)))
+    {
+        if has_overtaken((seen.jobs[&life.holder], life.granted), (seen.jobs[waiting], places)) {
+            broken.push(format!("ServedInOrder: {} started while {waiting} waited", life.holder));
+        }
+    }
     let fit = |holders: &[&str]| broken_by(holders).is_none();
     broken.extend(linearizable_within(&seen.history, &terms.terms, &fit));
     broken
@@ -107,6 +118,17 @@ fn lost_place<'a>(places: &'a [SeenPlace], terms: &PoolTerms) -> Option<&'a [See
         let is_behind = |before| pair[1].position.is_none_or(|after| after > before);
         is_kept && pair[0].position.is_some_and(is_behind)
     })
+}
+
+/// Whether a job has started while an earlier one waited that meets the same rules and needs no more. That one fits
+/// whenever this one does, so its turn must have come first. A ticket that misses its turn is not found by its next poll.
+fn has_overtaken((job, granted): (Job, Us), (earlier, places): (Job, &[SeenPlace])) -> bool {
+    let mut waits = places.split(|place| place.position.is_none() || place.is_ready);
+    let covers = |wait: &[SeenPlace]| {
+        wait.first().is_some_and(|first| first.answered < job.begun)
+            && wait.last().is_some_and(|last| last.begun > granted)
+    };
+    earlier.project == job.project && earlier.cores <= job.cores && waits.any(covers)
 }
 
 #[cfg(test)]
@@ -131,7 +153,11 @@ mod tests {
     }
 
     fn two_jobs(second: Call, jobs: [(u64, Project); 2]) -> Vec<String> {
-        let jobs = jobs.map(|(cores, project)| Job { cores, project });
+        let jobs = jobs.map(|(cores, project)| Job {
+            cores,
+            project,
+            begun: 0,
+        });
         laws(&PoolHistory {
             history: history(&[acquired(0, 10, "a", 1), second]),
             jobs: ["a", "b"].map(str::to_owned).into_iter().zip(jobs).collect(),
@@ -163,12 +189,34 @@ mod tests {
     }
 
     #[test]
+    fn a_later_job_that_needs_as_much_does_not_start_while_a_ticket_waits() {
+        let job = |cores, begun| Job {
+            cores,
+            project: Project::Other,
+            begun,
+        };
+        let place = |begun, position| SeenPlace {
+            begun,
+            answered: begun + 1,
+            position,
+            is_ready: false,
+        };
+        let waits = [place(0, Some(1)), place(30, Some(1))];
+        let overtakes =
+            |cores, begun, places: &[SeenPlace]| has_overtaken((job(cores, begun), 20), (job(3, 0), places));
+        assert!(overtakes(3, 10, &waits));
+        assert!(!overtakes(2, 10, &waits) && !overtakes(3, 0, &waits));
+        assert!(!overtakes(3, 10, &[waits[0], place(15, None), waits[1]]));
+    }
+
+    #[test]
     fn a_ticket_that_is_kept_neither_moves_back_nor_ends() {
         let alarms = |answers: &[(Us, Option<u64>)]| {
             let places = answers.iter().map(|&(begun, position)| SeenPlace {
                 begun,
                 answered: begun + 1,
                 position,
+                is_ready: false,
             });
             let places = [("a".to_owned(), places.collect())].into();
             laws(&PoolHistory {

@@ -89,7 +89,12 @@ impl Jobs {
             rule("reserve", POOL.reserved, Project::Reserved),
             rule("maximum", POOL.maximum, Project::Limited),
         ];
-        let rules = json!({"patience_seconds": 2, "groups": [], "rules": rules});
+        let rules = if self.has_queue && self.world.below(2) == 0 {
+            self.world.count("pools with rules that combine");
+            combined_rules()
+        } else {
+            json!({"patience_seconds": 2, "groups": [], "rules": rules})
+        };
         let rules = self.admin(Method::PUT, &path_of(&license, "rules"), rules).await;
         ensure!(rules["version"].is_number(), "no rules for {license}: {rules}");
         Ok(license)
@@ -109,6 +114,7 @@ impl Jobs {
             let job = Job {
                 cores: *self.world.one_of(&sizes),
                 project,
+                begun: now(),
             };
             let number = self.seen.borrow().jobs.len() as u64;
             let holder = format!("job-{number:04}");
@@ -203,6 +209,7 @@ impl Jobs {
             begun,
             answered: now(),
             position: answer["position"].as_u64(),
+            is_ready: answer["ready"] == true,
         };
         self.seen
             .borrow_mut()
@@ -324,6 +331,21 @@ impl Jobs {
     async fn pause(&self) {
         sleep(Duration::from_millis(50 + self.world.below(700))).await;
     }
+}
+
+/// The same limits as rules that combine: the reservation has two parts, and a wider maximum comes first. A part that is
+/// freed stays reserved, so these rules refuse a little more.
+fn combined_rules() -> Value {
+    let [reserved, limited] = [Project::Reserved, Project::Limited].map(name_of);
+    let rule = |effect, count, list: &str, name| json!({"effect": effect, "unit": "cores", "count": count, "match": {list: [name]}});
+    let groups = [&reserved, &limited].map(|name| json!({"name": name, "members": {"projects": [name]}}));
+    let rules = [
+        rule("reserve", 1, "projects", &reserved),
+        rule("reserve", POOL.reserved - 1, "groups", &reserved),
+        rule("maximum", POOL.maximum + 2, "groups", &limited),
+        rule("maximum", POOL.maximum, "projects", &limited),
+    ];
+    json!({"patience_seconds": 2, "combine": true, "groups": groups, "rules": rules})
 }
 
 fn name_of(project: Project) -> String {

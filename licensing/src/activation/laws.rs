@@ -9,7 +9,7 @@ use crate::id::{ActivationNo, LicenseId};
 use crate::laws::broken::{Verdict, require};
 use crate::laws::step::Step;
 use crate::ledger::Ledger;
-use crate::outcome::Outcome;
+use crate::outcome::{Outcome, Rejection};
 use crate::seat::SeatRequest;
 use crate::seat::laws::seats::seats_now;
 use crate::time::{At, SessionTime, Span};
@@ -61,7 +61,7 @@ pub(crate) fn permits_end_first(ledger: &Ledger) -> Verdict {
 }
 
 /// PermitKeepsItsSeat: an activation ends only by a command that names it and is accepted, together with its key or its
-/// kind, as an ended trial at the cap, or when its time has come. A permit that may still run leaves a ghost.
+/// kind, as an ended trial at the cap, at its check of a revoked pool, or when its time has come. A permit that may still run leaves a ghost.
 pub(crate) fn permit_keeps_its_seat(step: Step<'_>) -> Verdict {
     let (after, command) = (step.after, &step.proposal.command);
     for row in step.before.activations.values() {
@@ -84,6 +84,10 @@ fn may_end(step: Step<'_>, row: &Activation) -> bool {
     let (after, license) = (step.after, row.license);
     match (&step.proposal.command, &step.applied.outcome) {
         _ if was_closed(step, row) => true,
+        (Command::CheckPermit(check), Outcome::Rejected(Rejection::LicenseRevoked { .. })) => {
+            let is_own = row.hardware.is_same(&check.hardware) || row.no == check.presented.activation;
+            after.site().is_some() && check.license == license && is_own
+        }
         (_, Outcome::Rejected(_)) => false,
         (Command::Tick, _) => row.frees_at <= after.session_time() && row.permit_until <= after.at(),
         (Command::EndActivation(end), _) => {

@@ -6,7 +6,7 @@
 
 use crate::activation::Deactivation;
 use crate::actor::Actor;
-use crate::id::{ActivationNo, HolderKey, LicenseId, SessionNo, TicketNo};
+use crate::id::{ActivationNo, HolderKey, LicenseId, PlanId, SessionNo, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::Outcome;
 use crate::seat::{ENDED_AT_ONCE_MAX, EndCause};
@@ -24,6 +24,7 @@ enum Kind {
     Ticket,
     Temporary,
     Addition,
+    GrantedAddition,
     OverSeats,
     Credential,
     UsageHour,
@@ -42,7 +43,7 @@ const TICK: [&[Kind]; 5] = [
     &[Kind::Ghost],
     &[Kind::Credential],
     &[Kind::UsageHour],
-    &[Kind::Temporary],
+    &[Kind::Temporary, Kind::GrantedAddition],
 ];
 
 /// The order in which a license is settled. The other kinds are left to ticks.
@@ -74,6 +75,8 @@ enum Due {
     Temporary(LicenseId),
     /// An addition to a unit of a license with tickets.
     Addition(LicenseId),
+    /// An addition in the grant of a site.
+    GrantedAddition(PlanId),
     /// A license's activations have begun or ceased to exceed its seats.
     OverSeats(LicenseId),
     /// The first login or link to expire.
@@ -206,6 +209,7 @@ impl Ledger {
             Kind::GhostUnits => self.sharing.holdings.over(at).map(Due::GhostUnits),
             Kind::Ticket => self.sharing.queues.due(now).map(Due::Ticket),
             Kind::Temporary => self.catalogue.temporary.due(at).map(Due::Temporary),
+            Kind::GrantedAddition => self.due_granted_addition().map(Due::GrantedAddition),
             Kind::Credential => self.people.has_expired(at).then_some(Due::Credential),
             Kind::UsageHour => self.hours.over(Hour::of(at)).map(|_| Due::UsageHour),
             // They are found only when their license is settled.
@@ -232,7 +236,11 @@ impl Ledger {
                 .then_some(Due::Temporary(license)),
             Kind::Addition => self.has_ended_addition(license).then_some(Due::Addition(license)),
             Kind::OverSeats => self.changed_turnover(license).map(|_| Due::OverSeats(license)),
-            Kind::SessionOfEndedLicense | Kind::Activation | Kind::Credential | Kind::UsageHour => None,
+            Kind::SessionOfEndedLicense
+            | Kind::Activation
+            | Kind::GrantedAddition
+            | Kind::Credential
+            | Kind::UsageHour => None,
         }
     }
 
@@ -247,6 +255,7 @@ impl Ledger {
             Due::Ticket(no) => self.advance_ticket(no),
             Due::Temporary(license) => self.end_temporary(license),
             Due::Addition(license) => self.end_additions(license),
+            Due::GrantedAddition(plan) => self.end_granted_addition(plan),
             Due::OverSeats(license) => self.settle_over_seats(license),
             Due::Credential => self.people.end_one(at),
             Due::UsageHour => self

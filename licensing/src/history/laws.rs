@@ -10,7 +10,7 @@ use crate::laws::broken::{Verdict, require};
 use crate::laws::step::Step;
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
-use crate::sharing::laws::queue::tickets_left;
+use crate::sharing::laws::queue::{may_have_lost_its_ticket, tickets_left};
 use crate::site::laws::{catalogue_changes, holders};
 use crate::time::Hour;
 
@@ -74,7 +74,11 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
     let kept_from = after.kept_from();
     let dropped = |history: &History| kept_from.of(*history) != before.retention.kept_from.of(*history);
     let said = match (&proposal.command, &applied.outcome) {
-        (Command::Tick, Outcome::Done) => History::ALL.into_iter().filter(dropped).count(),
+        (Command::Tick, Outcome::Done) => {
+            // Extra seats and keys that end on their date are counted below.
+            let for_additions = catalogue_changes(after) - before.catalogue_changes - ended_by_themselves(step).len();
+            History::ALL.into_iter().filter(dropped).count() + for_additions
+        }
         (
             Command::Heartbeat { .. }
             | Command::NoteUse { .. }
@@ -126,10 +130,15 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
         let of_activations = activations::begun(step).count() + activations::ended(step).count();
         ended + said + ended_by_themselves(step).len() + of_activations + terms_started(step) + tickets_left(step)
     };
-    require("AuditComplete", leaves == expected, || {
-        format!(
-            "{leaves} leaves, not {expected}, for {:?} answered {:?}",
-            proposal.command, applied.outcome
-        )
-    })
+    // A ticket can also be refused while the license is settled, before its acquire is granted.
+    require(
+        "AuditComplete",
+        leaves == expected || (leaves == expected + 1 && may_have_lost_its_ticket(step)),
+        || {
+            format!(
+                "{leaves} leaves, not {expected}, for {:?} answered {:?}",
+                proposal.command, applied.outcome
+            )
+        },
+    )
 }

@@ -12,7 +12,7 @@ use crate::laws::step::{Step, assigned};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::seat::SeatRequest;
-use crate::seat::laws::machines::may_join;
+use crate::seat::laws::machines::{exceeds_computers, may_join};
 use crate::sharing::laws::denial::is_true_of_shares;
 use crate::site::laws::is_true_of_allotment;
 use crate::time::Span;
@@ -61,6 +61,7 @@ fn is_true(ledger: &Ledger, request: &SeatRequest<'_>, rejection: &Rejection) ->
         HolderPolicy::User => Some(user?.by_user),
         HolderPolicy::UserAndFingerprint => Some(user?.by_user_and_fingerprint),
         HolderPolicy::NamedUser => by_address,
+        HolderPolicy::SystemUser | HolderPolicy::SystemUserAndFingerprint => request.holder(plan.terms.holder),
     });
     let own = || {
         let sessions = ledger.sessions_of(request.license, None);
@@ -89,6 +90,7 @@ fn is_true(ledger: &Ledger, request: &SeatRequest<'_>, rejection: &Rejection) ->
             };
             own().any(|session| sessions_of(session.holder).count() == *in_use as usize) && in_use >= limit
         }
+        Rejection::ComputerLimitReached { limit } => exceeds_computers(ledger, request, *limit),
         Rejection::LicenseExpired { .. }
         | Rejection::LicenseNotStarted { .. }
         | Rejection::LicenseSuspended { .. }

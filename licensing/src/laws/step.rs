@@ -11,7 +11,7 @@ use crate::id::{ActivationNo, HolderKey, LicenseId, RequestId, Seq, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::Applied;
 use crate::people::Person;
-use crate::seat::{Closing, Seats, Session, SessionMachine};
+use crate::seat::{Closing, Seats, Session, SessionComputer, SessionMachine};
 use crate::sharing::Tenure;
 use crate::sharing::laws::count::Shares;
 use crate::site::laws::{catalogue_changes, used_at_sites};
@@ -32,6 +32,7 @@ pub struct Before {
     pub(crate) loans: Vec<SessionNo>,
     pub(crate) closings: Vec<Closing>,
     pub(crate) machines: Vec<SessionMachine>,
+    pub(crate) computers: Vec<SessionComputer>,
     pub(crate) ended: BTreeSet<SessionNo>,
     pub(crate) answers: BTreeMap<RequestId, Answer>,
     pub(crate) assigned: BTreeMap<LicenseId, BTreeSet<HolderKey>>,
@@ -85,6 +86,7 @@ impl Before {
                 .collect(),
             loans: ledger.sessions.loans.rows.iter().map(|loan| loan.session).collect(),
             closings: ledger.sessions.closings.iter().cloned().collect(),
+            computers: ledger.machines.computers.iter().copied().collect(),
             machines: ledger.machines.rows.iter().copied().collect(),
             ended: ledger.sessions.ended.iter().map(|ended| ended.no).collect(),
             answers: ledger

@@ -115,6 +115,14 @@ impl Ledger {
                 return impossible(RowKey::Loan(loan.session), "its license has no such session");
             }
         }
+        if let Some(it) = self
+            .machines
+            .computers
+            .iter()
+            .find(|it| self.session(it.session).is_none())
+        {
+            return impossible(RowKey::SessionComputer(it.session), "there is no such session");
+        }
         for machine in self.machines.rows.iter() {
             let (no, license, holder) = (machine.session, machine.license, machine.holder);
             let is_ghost = self

@@ -6,7 +6,9 @@ use crate::laws::broken::{Verdict, require};
 use crate::laws::step::Step;
 use crate::ledger::Ledger;
 use crate::outcome::Outcome;
+use crate::seat::Session;
 use crate::sharing::laws::holdings::is_beyond_granted_units;
+use crate::site::laws::ends_beyond_grant;
 use crate::time::Span;
 
 /// NeverOversold: the token of a loan belongs to a borrowed session of its machine, and lasts no longer than the license
@@ -39,14 +41,16 @@ pub(crate) fn loans_hold_a_seat(step: Step<'_>) -> Verdict {
 /// NeverExpiredEarly: a borrowed session keeps its deadline. Before its token expires, only the end of the loan ends it,
 /// or a grant that has too few seats even for the loans.
 pub(crate) fn loans_outlast_their_tokens(step: Step<'_>) -> Verdict {
+    let has_expired = |it: &Session| it.deadline <= step.after.session_time() && it.grace_until <= step.after.at();
     for before in step.before.loans.iter().filter_map(|no| step.before.sessions.get(no)) {
         let holds = match (step.after.session(before.no), &step.proposal.command) {
             (Some(after), _) => after.deadline == before.deadline && step.after.loan(before.no).is_some(),
             (None, Command::EndLoan { session, .. }) => *session == before.no,
-            (None, command) if command.installs_grant() => {
+            (None, Command::Tick) if has_expired(before) => true,
+            (None, _) if ends_beyond_grant(step) => {
                 has_only_loans(step.after, before.license) || is_beyond_granted_units(step, before.license, before.no)
             }
-            (None, _) => before.deadline <= step.after.session_time() && before.grace_until <= step.after.at(),
+            (None, _) => has_expired(before),
         };
         require("NeverExpiredEarly", holds, || {
             format!("{:?} changed the borrowed {before:?}", step.proposal.command)

@@ -371,6 +371,9 @@ pub enum Rejection {
     /// The request would wait, but its holder or its license has the maximum number of tickets.
     #[error("the queue has reached its limit of {limit} tickets")]
     QueueFull { limit: u32, is_of_holder: bool },
+    /// The system user has sessions on as many other computers as the plan allows.
+    #[error("the user runs it on {limit} other computers")]
+    ComputerLimitReached { limit: u32 },
 }
 
 fn whom(email: Option<&str>) -> &str {
@@ -387,7 +390,7 @@ impl Rejection {
                 ..
             } => "SEAT_LIMIT_REACHED",
             Self::GhostLimitReached { .. } => "GHOST_LIMIT_REACHED",
-            Self::HolderLimitReached { .. } => "HOLDER_LIMIT_REACHED",
+            Self::HolderLimitReached { .. } | Self::ComputerLimitReached { .. } => "HOLDER_LIMIT_REACHED",
             Self::LicenseExpired { .. } => "LICENSE_EXPIRED",
             Self::LicenseNotStarted { .. } => "LICENSE_NOT_STARTED",
             Self::LicenseSuspended { .. } => "LICENSE_SUSPENDED",

@@ -17,7 +17,7 @@ impl Refusal {
             Rejection::RuleLimitReached { .. } => Self::RuleLimit,
             Rejection::DeniedByRule { .. } => Self::DeniedByRule,
             Rejection::GhostLimitReached { .. } => Self::GhostLimit,
-            Rejection::HolderLimitReached { .. } => Self::HolderLimit,
+            Rejection::HolderLimitReached { .. } | Rejection::ComputerLimitReached { .. } => Self::HolderLimit,
             Rejection::LicenseExpired { .. } => Self::LicenseExpired,
             Rejection::LicenseNotStarted { .. } => Self::LicenseNotStarted,
             Rejection::LicenseSuspended { .. } => Self::LicenseSuspended,

@@ -11,7 +11,7 @@ use crate::seat::{ClientInfo, heartbeat_max};
 use crate::time::{At, Span};
 
 /// Seats, overage and ghosts.
-const SEATS_MAX: u32 = 10_000_000;
+pub(crate) const SEATS_MAX: u32 = 10_000_000;
 const SESSIONS_PER_HOLDER_MAX: u32 = 10_000;
 const TTL_MIN: Span = Span::from_secs(2);
 const TTL_MAX: Span = Span::from_secs(30 * 86_400);

@@ -26,6 +26,7 @@ pub(crate) mod rules {
     pub(crate) mod assignment;
     pub(crate) mod budget;
     pub(crate) mod closing;
+    pub(crate) mod computers;
     pub(crate) mod end;
     pub(crate) mod heartbeat;
     pub(crate) mod machine;
@@ -47,7 +48,7 @@ pub use rules::preview::Preview;
 pub use types::assignment::{Assignment, UNASSIGNED};
 pub use types::closing::{Closing, ENDED_AT_ONCE_MAX};
 pub use types::commands::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith, Acquirer, Detail};
-pub use types::machine::{Mark, SessionMachine};
+pub use types::machine::{Mark, SessionComputer, SessionMachine, SystemUser};
 pub use types::session::{ClientInfo, EndCause, EndedSession, Ghost, Seats, Session, SessionState};
 
 pub(crate) use types::deadlines::Until;

@@ -31,6 +31,7 @@ pub(crate) mod rules {
     pub(crate) mod read;
     pub(crate) mod rulebook;
     pub(crate) mod serve;
+    pub(crate) mod shown_groups;
     pub(crate) mod site;
     pub(crate) mod tickets;
     pub(crate) mod units;
@@ -42,6 +43,7 @@ pub(crate) mod laws {
     pub(crate) mod denial;
     pub(crate) mod holdings;
     pub(crate) mod queue;
+    pub(crate) mod sums;
 }
 
 pub use rules::demand::listed;
@@ -53,10 +55,10 @@ pub use types::queue::{
     Departure, Obstacle, QUEUE_SUMS_MAX, QueuePosition, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN, Ticket, Turn,
 };
 pub use types::rules::{
-    Effect, GROUPS_MAX, Group, LicenseRules, Met, PRIORITY_MAX, Per, RULES_MAX, Rule, RuleKey, Rules, Ruling,
-    SUBJECTS_MAX, TEXT_BYTES_MAX,
+    Effect, GROUPS_MAX, Group, LicenseRules, Met, PRIORITY_MAX, Per, REMOVED_USERS, RULES_MAX, Rule, RuleKey, Rules,
+    Ruling, SUBJECTS_MAX, TEXT_BYTES_MAX,
 };
 pub use types::units::{
     ADDITIONS_MAX, Addition, COUNT_MAX, CountedFeature, Counting, LicenseUnits, NAME_CHARS_MAX, NAME_FORM, NAMES_MAX,
-    UNITS_MAX, Unit, UnitLimits, UnitTerms, is_simple_name, is_unit_name,
+    UNITS_MAX, Unit, UnitLimits, UnitTerms, Units, is_simple_name, is_unit_name,
 };

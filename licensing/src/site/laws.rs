@@ -3,18 +3,20 @@
 use std::collections::BTreeMap;
 
 use crate::catalogue::{License, LicenseStatus};
+use crate::command::Command;
 use crate::id::LicenseId;
 use crate::laws::broken::{Verdict, require};
+use crate::laws::step::Step;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::sharing::laws::holdings::units_within_grant;
-use crate::site::AT_SITE;
+use crate::site::{AT_SITE, Allotment, GrantedAddition};
 use crate::version::Feature;
 
 /// WithinGrant: at a site, every license that is active or holds a seat is a pool of an allotment, with its plan and
 /// entitlements and no later end. The pools together neither have nor use more seats or units than the allotment.
 ///
-/// Activations outlast a smaller grant. NeverOversold and SignedWithinTerms keep those within it.
+/// Sessions outlast an addition, and activations a smaller grant. NeverOversold and SignedWithinTerms keep those within it.
 pub(crate) fn within_grant(ledger: &Ledger) -> Verdict {
     let Some(site) = ledger.site() else { return Ok(()) };
     let is_revoked = |license: &License| matches!(license.status, LicenseStatus::Revoked { .. });
@@ -44,11 +46,31 @@ pub(crate) fn within_grant(ledger: &Ledger) -> Verdict {
             offered += standing.map_or(0, |seats| u64::from(seats.limit));
             in_use += u64::from(floating(license));
         }
-        require("WithinGrant", offered.max(in_use) <= u64::from(allotment.limit), || {
+        let (limit, ended) = (u64::from(allotment.limit), ended_additions(ledger, allotment));
+        let running_on: u64 = ended.map(|it| u64::from(it.seats)).sum();
+        require("WithinGrant", offered <= limit && in_use <= limit + running_on, || {
             format!("the pools have {offered} and use {in_use} seats of {allotment:?}")
         })?;
     }
     units_within_grant(ledger)
+}
+
+/// Whether a step may end sessions for which a site's grant has no room: it installs one, or a purchase has ended.
+pub(crate) fn ends_beyond_grant(step: Step<'_>) -> bool {
+    let allotments = step.after.site().into_iter().flat_map(|site| &site.allotments);
+    let mut additions = allotments.flat_map(|it| &step.after.plan_settings(it.plan).additions);
+    let command = &step.proposal.command;
+    command.installs_grant() || (*command == Command::Tick && additions.any(|it| it.has_ended && it.is_purchase))
+}
+
+/// The additions whose sessions may still run.
+pub(crate) fn ended_additions<'a>(
+    ledger: &'a Ledger,
+    allotment: &Allotment,
+) -> impl Iterator<Item = &'a GrantedAddition> + use<'a> {
+    let additions = &ledger.plan_settings(allotment.plan).additions;
+    let ended = additions.iter().rev().filter(|it| it.has_ended);
+    ended.take_while(|it| !it.is_purchase)
 }
 
 /// The holders of a license that have a live session.

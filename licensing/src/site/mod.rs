@@ -6,9 +6,11 @@ mod types {
 }
 
 pub(crate) mod rules {
+    pub(crate) mod additions;
     pub(crate) mod grant_limits;
     pub(crate) mod handover;
     pub(crate) mod install;
+    pub(crate) mod revoked;
 }
 
 pub(crate) mod laws;
@@ -16,4 +18,4 @@ pub(crate) mod laws;
 pub use types::commands::{
     GrantedExtras, GrantedLicense, GrantedTerms, InstallGrant, InstallGrantWith, InstallGrantWithUnits, Named, PutGrant,
 };
-pub use types::rows::{AT_SITE, Allotment, NOT_GRANTED, POOLS_MAX, Site};
+pub use types::rows::{AT_SITE, Allotment, GrantedAddition, NOT_GRANTED, POOLS_MAX, Site};

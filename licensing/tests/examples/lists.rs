@@ -13,7 +13,7 @@ use licensing::loan::PutLoan;
 use licensing::row::Row;
 use licensing::seat::{Closing, Detail, EndCause};
 use licensing::sharing::{PutRules, RuleChanges};
-use licensing::site::PutGrant;
+use licensing::site::{GrantedAddition, PutGrant};
 use licensing::write::Write;
 
 use super::activations::{DATES, TERMS, set_license};
@@ -27,6 +27,14 @@ pub(crate) fn plan_settings() -> Vec<PlanSetting> {
         PlanSetting::OfflineStart(true),
         PlanSetting::RefusesChosenFingerprints(true),
         PlanSetting::UpdatesDays(Some(365)),
+        PlanSetting::Additions(vec![GrantedAddition {
+            until: LATER,
+            seats: 2,
+            units: [("cores".into(), 3)].into(),
+            is_purchase: false,
+            has_ended: true,
+        }]),
+        PlanSetting::ComputersPerUser(Some(5)),
     ]
 }
 
@@ -35,6 +43,8 @@ pub(crate) fn license_settings() -> Vec<LicenseSetting> {
         LicenseSetting::Dates(DATES),
         LicenseSetting::CombinesRules(true),
         LicenseSetting::ShowsNames(true),
+        LicenseSetting::OwnUnits(Some(sharing::unit_terms().units.into())),
+        LicenseSetting::ShownGroups(Some(std::sync::Arc::new(["cfd".into()].into()))),
     ]
 }
 
@@ -97,7 +107,7 @@ pub(super) fn commands() -> Vec<Command> {
     ]
 }
 
-pub(crate) fn rows() -> [Row; 5] {
+pub(crate) fn rows() -> [Row; 6] {
     [
         Row::SettingsOfPlan(SettingsOfPlan {
             plan: PLAN,
@@ -122,6 +132,10 @@ pub(crate) fn rows() -> [Row; 5] {
             no: Seq::new(3),
             at: LATER,
             records: [1, 300].into(),
+        }),
+        Row::SessionComputer(licensing::seat::SessionComputer {
+            session: super::SESSION,
+            mark: super::HOLDER,
         }),
     ]
 }

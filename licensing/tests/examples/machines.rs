@@ -35,7 +35,14 @@ pub(crate) fn details() -> Vec<Detail> {
     details
         .into_iter()
         .chain(sharing::details())
-        .chain([Detail::Key(KEY)])
+        .chain([
+            Detail::Key(KEY),
+            Detail::SystemUser(licensing::seat::SystemUser {
+                by_name: MARK,
+                by_name_and_fingerprint: HolderKey::from_bytes([0x34; 16]),
+                by_name_and_machine: Some(MARK),
+            }),
+        ])
         .collect()
 }
 

@@ -759,8 +759,18 @@ pub(crate) fn offline_modes() -> Vec<OfflineMode> {
 }
 
 pub(crate) fn holder_policies() -> Vec<HolderPolicy> {
-    use HolderPolicy::{Fingerprint, FingerprintAndInstance, NamedUser, User, UserAndFingerprint};
-    vec![Fingerprint, FingerprintAndInstance, User, UserAndFingerprint, NamedUser]
+    use HolderPolicy::{
+        Fingerprint, FingerprintAndInstance, NamedUser, SystemUser, SystemUserAndFingerprint, User, UserAndFingerprint,
+    };
+    vec![
+        Fingerprint,
+        FingerprintAndInstance,
+        User,
+        UserAndFingerprint,
+        NamedUser,
+        SystemUser,
+        SystemUserAndFingerprint,
+    ]
 }
 
 pub(crate) fn entitlement_values() -> Vec<Entitlement> {

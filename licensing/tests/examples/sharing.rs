@@ -174,7 +174,7 @@ pub(super) const QUEUED: Outcome = Outcome::Queued(QueuePosition {
     is_ready: true,
 });
 
-pub(super) fn rejections() -> [Rejection; 6] {
+pub(super) fn rejections() -> [Rejection; 7] {
     [
         Rejection::UnitLimitReached {
             counter: cores(),
@@ -205,6 +205,7 @@ pub(super) fn rejections() -> [Rejection; 6] {
             limit: 256,
             is_of_holder: true,
         },
+        Rejection::ComputerLimitReached { limit: 3 },
     ]
 }
 
@@ -307,7 +308,12 @@ pub(crate) fn turns() -> Vec<Turn> {
 }
 
 pub(crate) fn departures() -> Vec<Departure> {
-    vec![Departure::GaveUp, Departure::Lapsed, Departure::Refused]
+    vec![
+        Departure::GaveUp,
+        Departure::Lapsed,
+        Departure::Refused,
+        Departure::Ended,
+    ]
 }
 
 pub(crate) fn unit_changes() -> Vec<UnitChange> {
@@ -319,6 +325,13 @@ pub(crate) fn unit_changes() -> Vec<UnitChange> {
             until: LATER,
         },
         UnitChange::EndAddition(ADDITION),
+        UnitChange::Define(
+            unit_terms()
+                .units
+                .into_iter()
+                .map(|(name, unit)| (name, Some(unit)))
+                .collect(),
+        ),
     ]
 }
 

@@ -17,6 +17,7 @@ pub(super) fn mark_in(command: &Command) -> Option<&Mark> {
         | Detail::Use(_)
         | Detail::Facts(_)
         | Detail::MayWait
+        | Detail::SystemUser(_)
         | Detail::Key(_) => None,
     })
 }

@@ -24,6 +24,8 @@ pub(crate) struct Pool {
     pub(crate) terms: UnitTerms,
     pub(crate) rules: Rules,
     pub(crate) combine: bool,
+    /// Whether a job gets the reservation of its holder without matching it, as in release 0.3.0.
+    pub(crate) inherits: bool,
     pub(crate) jobs: Vec<Job>,
 }
 
@@ -55,13 +57,18 @@ impl Pool {
         }
         let mut after = self.jobs.clone();
         after.retain(|other| (Some(other.no), other.holder) != (replaces, job.holder));
-        let alone = self.refusal(&[], &[self.reserving(job.clone(), &[])]);
-        job = self.reserving(job, &after);
-        for (unit, (_, reservation)) in job.costs.iter_mut().filter(|(unit, _)| self.is_largest(unit)) {
-            let mut own = self.jobs.iter().filter(|other| other.holder == job.holder);
-            *reservation = own
-                .find_map(|other| other.costs.get(unit))
-                .map_or(*reservation, |it| it.1);
+        let alone = self.refusal(&[], &[self.reserving(job.clone(), &[], &[])]);
+        job = self.reserving(job, &self.jobs, &after);
+        for (unit, (cost, reservation)) in job.costs.iter_mut().filter(|(unit, _)| self.is_largest(unit)) {
+            let own = self.jobs.iter().filter(|other| other.holder == job.holder);
+            let earlier: Vec<_> = own.filter_map(|other| other.costs.get(unit)).collect();
+            let most = |place| earlier.iter().filter(|it| it.1 == place).map(|it| it.0).max();
+            let reserved = reservation.and_then(|place| self.rules.rules[place].effect.count());
+            if self.inherits {
+                *reservation = earlier.first().map_or(*reservation, |it| it.1);
+            } else if most(None) >= Some(reserved.unwrap_or(0).min(*cost)) && most(*reservation) < Some(*cost) {
+                *reservation = None;
+            }
         }
         after.push(job);
         if let Some(code) = self.refusal(&self.jobs, &after) {
@@ -71,8 +78,8 @@ impl Pool {
         Ok(())
     }
 
-    /// The job with what it takes from reservations beside other jobs.
-    fn reserving(&self, mut job: Job, others: &[Job]) -> Job {
+    /// The job with what it takes from reservations beside other jobs. `before` also has the job that it replaces.
+    fn reserving(&self, mut job: Job, before: &[Job], others: &[Job]) -> Job {
         for (unit, (cost, reservation)) in &mut job.costs {
             let places = self.met(unit, &job.facts, |it| matches!(it, Effect::Reserve(_)));
             let room = |place: usize| {
@@ -80,7 +87,12 @@ impl Pool {
                 reserved.saturating_sub(self.under(others, unit, place))
             };
             if places.len() < 2 || self.is_largest(unit) {
-                *reservation = places.into_iter().rev().max_by_key(|place| room(*place));
+                let own = before.iter().filter(|other| other.holder == job.holder);
+                let used: Vec<_> = own.filter_map(|other| other.costs.get(unit)?.1).collect();
+                *reservation = places
+                    .into_iter()
+                    .rev()
+                    .max_by_key(|place| (used.contains(place), room(*place)));
                 continue;
             }
             let mut left = *cost;
@@ -145,7 +157,7 @@ impl Pool {
         new.costs.keys().any(is_short).then_some("UNIT_LIMIT_REACHED")
     }
 
-    /// The use, plus what is unused of each reservation.
+    /// The use under each reservation and under none, plus what is unused of each reservation.
     fn committed(&self, jobs: &[Job], unit: &str) -> u32 {
         let rules = self.rules.rules.iter().enumerate();
         let unused = rules.map(|(place, rule)| match rule.effect {
@@ -154,7 +166,11 @@ impl Pool {
             }
             _ => 0,
         });
-        self.used(jobs, unit, |_| true) + unused.sum::<u32>()
+        let places: BTreeSet<_> = jobs.iter().filter_map(|job| Some(job.costs.get(unit)?.1)).collect();
+        let used = places
+            .into_iter()
+            .map(|place| self.used(jobs, unit, |job| job.costs[unit].1 == place));
+        used.chain(unused).sum()
     }
 
     fn is_largest(&self, unit: &str) -> bool {

@@ -3,17 +3,17 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use licensing::catalogue::{HolderPolicy, PlanTerms, SetPlanUnits, UpdatePlan};
+use licensing::catalogue::{HolderPolicy, PlanSetting, PlanTerms, PutPlan, SetPlanUnits, UpdatePlan};
 use licensing::command::Command;
 use licensing::id::{FingerprintHash, HolderKey, LicenseId, SessionHash, SessionNo, TicketNo};
 use licensing::ledger::Ledger;
 use licensing::loan::BorrowWith;
-use licensing::seat::{Acquire, ClientInfo, Detail};
+use licensing::seat::{Acquire, ClientInfo, Detail, SystemUser};
 use licensing::sharing::{
     ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Group, Network, Per, PutRules, Rule,
     RuleChanges, Rules, Subject, Ticket, Turn, Unit, UnitChange, UnitTerms,
 };
-use licensing::site::{InstallGrantWith, InstallGrantWithUnits};
+use licensing::site::{GrantedAddition, PutGrant};
 use licensing::time::Span;
 use licensing::version::Feature;
 use licensing::write::Write;
@@ -38,7 +38,7 @@ pub(crate) const ACQUIRES: &[Maker] = &[Maker(1, |dice| {
     let own = dice.ledger.holdings_of(license);
     let own = own.filter(|row| row.demand.requester.host == Some(host(machine)));
     let replaces = dice.one_of(own).map(|row| row.session).filter(|_| dice.one_in(3));
-    acquire(license, hash, replaces)
+    acquire(dice.ledger, license, hash, replaces)
 })];
 
 const CLIENTS: &[Maker] = &[
@@ -47,7 +47,7 @@ const CLIENTS: &[Maker] = &[
         let is_any = dice.one_in(5);
         let found = ticket(dice, |ticket| is_any || ticket.is_ready());
         found.map_or(Command::Tick, |it| {
-            acquire(it.license, *it.hash.as_bytes(), it.replaces)
+            acquire(dice.ledger, it.license, *it.hash.as_bytes(), it.replaces)
         })
     }),
     Maker(5, |dice| {
@@ -135,13 +135,64 @@ const GRANTS: &[Maker] = &[Maker(1, |dice| {
         .units
         .values_mut()
         .for_each(|unit| unit.amount *= 1 + u32::from(dice.byte(2)));
-    Command::InstallGrantWithUnits(Box::new(InstallGrantWithUnits {
-        units: [(grant.licenses[0].id, units)].into(),
-        grant: InstallGrantWith {
-            grant,
-            extras: Vec::new(),
-        },
-    }))
+    let mut put = PutGrant::from(&grant);
+    let settings = &mut put.licenses[0].settings;
+    settings.units = Some(units);
+    if dice.ledger.supports(Feature::WholeGrants) {
+        let mut addition = || GrantedAddition {
+            until: dice.within(15),
+            seats: dice.byte(3).into(),
+            units: [(unit(dice), dice.byte(6).into())].into(),
+            is_purchase: dice.one_in(3),
+            has_ended: false,
+        };
+        settings.additions = vec![addition(), addition()];
+    }
+    put.into()
+})];
+
+/// Counts the seats of the first plan by system user, takes a unit from it, or gives a license a unit that its plan lacks.
+const NEWEST: &[Maker] = &[Maker(1, |dice| {
+    let plan = dice.ledger.plan(plan_id(0));
+    let Some(plan) = plan.filter(|_| dice.ledger.supports(Feature::SystemUsers)) else {
+        return Command::Tick;
+    };
+    if dice.one_in(2) {
+        let (license, name) = (busy_license(dice), unit(dice));
+        if dice.one_in(4) {
+            let mut units = unit_terms(dice);
+            (units.features, units.default_use) = Default::default();
+            units.units.remove(&name);
+            return set_units(0, units);
+        }
+        let counting = [Counting::Sum, Counting::Largest][usize::from(dice.byte(2))];
+        let unit = (!dice.one_in(3)).then(|| Unit {
+            amount: dice.byte(6).into(),
+            counting,
+        });
+        let name = if dice.one_in(3) { "kit".into() } else { name };
+        let change = UnitChange::Define([(name, unit)].into());
+        return Command::ChangeUnits(Box::new(ChangeUnits {
+            license,
+            if_version: None,
+            change,
+        }));
+    }
+    let holder = [HolderPolicy::SystemUser, HolderPolicy::SystemUserAndFingerprint][usize::from(dice.one_in(3))];
+    let terms = Some(PlanTerms {
+        holder,
+        ..plan.terms.clone()
+    });
+    PutPlan {
+        plan: Write::Update(UpdatePlan {
+            id: plan.id,
+            if_version: None,
+            name: None,
+            terms,
+        }),
+        settings: vec![PlanSetting::ComputersPerUser(Some(1 + u32::from(dice.byte(2))))],
+    }
+    .into()
 })];
 
 /// A run in which licenses 0 and 2 have units, and license 1 only seats. Most requests are for license 0.
@@ -159,6 +210,7 @@ pub(crate) fn run_at(events: Range<usize>, is_newest: impl Strategy<Value = bool
         40 => marked_event(),
         10 => commands(&[UNITS]),
         6 => commands(&[RULES]),
+        3 => commands(&[NEWEST]),
         3 => commands(&[&[LOST_CONNECTION]]),
         4 => commands(&[licenses::TEMPORARY, licenses::LOANS]),
         2 => commands(&[licenses::CATALOGUE, licenses::DOCUMENTS, activations::STAFF]),
@@ -220,7 +272,7 @@ fn ticket_no(dice: &mut Dice<'_>, is_wanted: impl Fn(&Ticket) -> bool) -> Ticket
 }
 
 /// The acquire that a session hash describes.
-fn acquire(license: LicenseId, hash: [u8; 32], replaces: Option<SessionNo>) -> Command {
+fn acquire(ledger: &Ledger, license: LicenseId, hash: [u8; 32], replaces: Option<SessionNo>) -> Command {
     let [_, machine, cores, solvers, project, mark, patience, ..] = hash;
     let ask = Acquire {
         license,
@@ -241,6 +293,14 @@ fn acquire(license: LicenseId, hash: [u8; 32], replaces: Option<SessionNo>) -> C
         Some(Detail::Facts(facts(machine, project).into())),
         (mark < 2).then(|| marked((machine + mark) % 4, machine, None)),
         (patience > 0).then_some(Detail::MayWait),
+        (ledger.supports(Feature::SystemUsers) && mark % 4 > 0).then(|| {
+            let key = |kind: u8| HolderKey::from_bytes([kind + solvers % 2; 16]);
+            Detail::SystemUser(SystemUser {
+                by_name: key(0xc0),
+                by_name_and_fingerprint: key(0xd0 + 2 * machine),
+                by_name_and_machine: (mark < 2).then(|| key(0xe0 + 2 * ((machine + mark) % 4))),
+            })
+        }),
     ];
     by(ask, machine, Vouched::Address).with(details.into_iter().flatten().collect())
 }

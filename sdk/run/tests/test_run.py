@@ -230,3 +230,38 @@ def test_a_refusal_without_a_root_leaves_the_kept_token(closed_online):
     run(closed_online, code=1)
     with closed_online.cut_off():
         assert "refused a seat" in run(closed_online, code=1).stderr
+
+
+COUNTER = """import signal, sys, os
+for name in sys.argv[1:]:
+    signal.signal(getattr(signal, name), lambda number, _: os.write(1, b"%d\\n" % number))
+print("ready", flush=True)
+sys.stdin.read()"""
+
+
+def test_each_signal_arrives_once_whether_it_is_sent_to_the_group_or_not(cores):
+    names = ["SIGTERM", "SIGQUIT", "SIGUSR1", "SIGWINCH", "SIGTSTP", "SIGCONT"]
+    with start(cores, "--", sys.executable, "-c", COUNTER, *names) as running:
+        assert running.stdout.readline() == b"ready\n"
+        for name in names[:3]:
+            # The second of each pair shows that no copy of the first is on its way.
+            for send, sent in [(os.killpg, name), (os.kill, "SIGWINCH"), (os.kill, name), (os.kill, "SIGWINCH")]:
+                send(running.pid, getattr(signal, sent))
+                assert int(running.stdout.readline()) == getattr(signal, sent)
+        for name in names[4:]:
+            os.kill(running.pid, getattr(signal, name))
+            assert int(running.stdout.readline()) == getattr(signal, name)
+        assert running.communicate(timeout=60)[0] == b""
+    assert running.returncode == 0
+
+
+def test_it_stops_only_with_its_command(cores):
+    def is_stopped(running):
+        return os.waitid(os.P_PID, running.pid, os.WSTOPPED | os.WNOHANG) is not None
+
+    with start(cores, "--", sys.executable, "-c", COUNTER, "SIGTSTP", "SIGUSR1") as running:
+        assert running.stdout.readline() == b"ready\n"
+        for number in (signal.SIGTSTP, signal.SIGUSR1):
+            os.kill(running.pid, number)
+            assert int(running.stdout.readline()) == number and not is_stopped(running)
+        running.communicate(timeout=60)

@@ -190,9 +190,10 @@ impl Settings {
             .env
             .find(variables::SYSTEM_USER)
             .map(|given| given.text.to_string());
-        let user = shown(&user.or_else(system::user_name).unwrap_or_default());
+        let account = system::user_name().unwrap_or_default();
         let claimed = [
-            ("usher-user", user),
+            ("usher-user", shown(user.as_ref().unwrap_or(&account))),
+            ("usher-account", shown(&account)),
             ("usher-project", project),
             ("usher-product", shown(&self.product().unwrap_or_default())),
         ]

@@ -19,6 +19,7 @@ def test_a_job_gets_all_of_its_units_or_none(sdk: Sdk, machine: Machine, serve: 
     assert request.body["use"] == {"cores": 16, "solver": 1}
     claimed = [request.headers.get(f"usher-{name}") for name in ("user", "project", "wait")]
     assert claimed == ["zo%C3%AB", "Wing%20%2F%207%20%25", None]
+    assert request.headers["usher-account"] not in ("", "zo%C3%AB")
 
     other = machine.run(sdk, {"USHER_PROJECT": "tail"}, use="cores=9,solver=1")
     error = other.error("acquire")

@@ -173,11 +173,17 @@ impl Count {
         all
     }
 
-    /// That of which the license has the smallest share left.
+    /// That of which the license has the smallest share left. Its text says so if only a site knows the use.
     pub fn scarcest(ledger: &Ledger, license: &License) -> Self {
         let all = Self::all(ledger, license).into_iter();
         let scarcest = all.min_by(|one, other| scarcer_first(one.numbers(), other.numbers()));
-        scarcest.expect("a license counts something")
+        let mut scarcest = scarcest.expect("a license counts something");
+        if ledger.is_at_site(license.id) {
+            let Self { counted, limit, .. } = &scarcest;
+            let all = limit.map_or_else(|| counted.plural().to_owned(), |limit| counted.amount(limit.into()));
+            scarcest.text = format!("{all} at a site, use unknown");
+        }
+        scarcest
     }
 
     pub fn is_full(&self) -> bool {

@@ -11,6 +11,7 @@ pub mod counting;
 pub mod http;
 pub mod index;
 pub mod license_billing;
+pub mod site_notices;
 pub mod time_zone;
 
 use std::any::Any;
@@ -54,6 +55,7 @@ use http::problem::ApiError;
 use http::trace::Trace;
 use index::{Column, FOLLOW_EVERY, Index, Indexes};
 use license_billing::BillingLookup;
+use site_notices::SiteLookup;
 
 pub use auth::access::access_table;
 pub use http::code::Code;
@@ -122,6 +124,7 @@ struct Inner {
     uses: Uses,
     indexes: Indexes,
     billing: BillingLookup,
+    sites: SiteLookup,
 }
 
 /// The state of a router: [`Api`] itself, or the state of a subject, which contains it and dereferences to it.
@@ -144,7 +147,7 @@ impl<S: Deref<Target = Api> + Send + Sync> ApiState for S {
 
 impl Api {
     /// Creates the API's state.
-    pub fn new(config: ApiConfig, billing: BillingLookup) -> Self {
+    pub fn new(config: ApiConfig, billing: BillingLookup, sites: SiteLookup) -> Self {
         Self(Arc::new(Inner {
             call_ids: CallIds::new(&*config.seams.entropy),
             strangers: auth::lookup_limit::strangers(&config.limits),
@@ -155,6 +158,7 @@ impl Api {
             uses: Uses::default(),
             indexes: Indexes::default(),
             billing,
+            sites,
             config,
         }))
     }

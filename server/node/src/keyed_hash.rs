@@ -10,7 +10,7 @@ use licensing::id::{
     FingerprintHash, HolderKey, LicenseId, ProviderId, RequestId, SecretHash, SessionHash, SubjectHash, decode_base32,
     encode_base32, prefixed_base32,
 };
-use licensing::seat::Mark;
+use licensing::seat::{Mark, SystemUser};
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
@@ -150,6 +150,20 @@ impl LookupKey {
             by_machine: holder(b"holder by mark", b""),
             by_instance: instance.map(|instance| holder(b"holder by mark and instance", instance.as_bytes())),
             by_user_and_machine: user.map(|user| holder(b"holder by mark and user", user.as_bytes())),
+        }
+    }
+
+    /// The holders for the account name that a client claims, under a license.
+    pub fn system_user(&self, license: LicenseId, name: &str, fingerprint: &str, mark: Option<&[u8]>) -> SystemUser {
+        let holder = |context: &[u8], with: &[u8]| {
+            HolderKey::from_bytes(first_half(
+                self.mac(context, &[license.as_bytes(), name.as_bytes(), with]),
+            ))
+        };
+        SystemUser {
+            by_name: holder(b"holder by system user", b""),
+            by_name_and_fingerprint: holder(b"holder by system user and fingerprint", fingerprint.as_bytes()),
+            by_name_and_machine: mark.map(|mark| holder(b"holder by system user and mark", mark)),
         }
     }
 

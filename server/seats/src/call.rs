@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use licensing::actor::Actor;
-use licensing::command::Proposal;
+use licensing::command::{Command, Proposal};
 use licensing::id::{LicenseId, SecretHash, SessionNo};
+use licensing::ledger::Ledger;
 use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail};
 use licensing::sharing::Counts;
 use usher_api::Api;
@@ -139,7 +140,10 @@ impl Call {
             host: self.client.hostname.as_deref(),
             user: self.user.as_ref(),
         };
-        let wants = api.cluster().ledger(|ledger| wants.details(ledger, license));
+        let read = |ledger: &Ledger| (wants.counted_account(ledger, license), wants.details(ledger, license));
+        let (account, mut wants) = api.cluster().ledger(read);
+        let mark = self.headers.mark.as_ref().map(|mark| &mark[..]);
+        wants.extend(account.map(|name| Detail::SystemUser(api.lookup().system_user(license, name, hardware, mark))));
         for (name, count) in &self.named {
             content.extend(name.bytes().chain(*b"=").chain(count.to_be_bytes()));
         }
@@ -150,5 +154,15 @@ impl Call {
             not_after: Some(api.valid_until()),
             command,
         }
+    }
+}
+
+/// The proposal for a command of an application that is safe to repeat.
+pub(crate) fn by_client(api: &Api, command: Command) -> Proposal {
+    Proposal {
+        actor: Actor::Client,
+        request: None,
+        not_after: Some(api.valid_until()),
+        command,
     }
 }

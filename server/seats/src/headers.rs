@@ -30,6 +30,7 @@ const RELEASED: HeaderName = HeaderName::from_static("usher-released");
 const REPLACE: HeaderName = HeaderName::from_static("usher-replace");
 const WAIT: HeaderName = HeaderName::from_static("usher-wait");
 const USER: HeaderName = HeaderName::from_static("usher-user");
+const ACCOUNT: HeaderName = HeaderName::from_static("usher-account");
 const PROJECT: HeaderName = HeaderName::from_static("usher-project");
 
 /// The tokens that a client accepts.
@@ -92,6 +93,8 @@ pub(crate) struct ClientHeaders {
     pub(crate) may_wait: bool,
     /// The user's name in the operating system.
     pub(crate) system_user: Option<Arc<str>>,
+    /// The same, from the process's account and never from a variable. Seats are counted by this one.
+    pub(crate) account: Option<Arc<str>>,
     pub(crate) project: Option<Arc<str>>,
 }
 
@@ -111,6 +114,7 @@ impl ClientHeaders {
             REPLACE,
             WAIT,
             USER,
+            ACCOUNT,
             PROJECT,
         ]
         .iter()
@@ -171,6 +175,7 @@ impl ClientHeaders {
             )?,
             may_wait: flag(headers, &WAIT, "Usher-Wait")? == Some(true),
             system_user: claimed(headers, &USER)?,
+            account: claimed(headers, &ACCOUNT)?,
             project: claimed(headers, &PROJECT)?,
         })
     }

@@ -4,8 +4,7 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::{Extension, Json as Answer};
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
+use licensing::command::Command;
 use licensing::id::{SessionHash, TicketNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};
@@ -24,6 +23,7 @@ use usher_api::http::seat_text::SessionSecret;
 use usher_node::keyed_hash::SessionId;
 use utoipa::ToSchema;
 
+use crate::call::by_client;
 use crate::state::SeatsApi;
 
 /// The default and the longest duration of a poll. Load balancers commonly end a call after 30 s.
@@ -121,15 +121,6 @@ impl Drop for Absence<'_> {
                 let _ = api.propose(by_client(&api, Command::PassOverTicket { ticket })).await;
             }
         });
-    }
-}
-
-fn by_client(api: &Api, command: Command) -> Proposal {
-    Proposal {
-        actor: Actor::Client,
-        request: None,
-        not_after: Some(api.valid_until()),
-        command,
     }
 }
 

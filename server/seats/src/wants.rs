@@ -1,6 +1,7 @@
 //! Resolves what an acquire says about units, the queue and rules, so that the ledger needs only the command.
 
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
@@ -36,10 +37,21 @@ pub(crate) struct Wants<'a> {
 }
 
 impl Wants<'_> {
+    /// The account name, if the client has sent one and the license's plan counts it.
+    pub(crate) fn counted_account(&self, ledger: &Ledger, license: LicenseId) -> Option<&Arc<str>> {
+        let plan = ledger.plan(ledger.license(license)?.plan)?;
+        self.headers
+            .account
+            .as_ref()
+            .filter(|_| plan.terms.holder.counts_system_users())
+    }
+
     /// The details for the command. A plain seat has none, so its facts never enter the log.
     pub(crate) fn details(&self, ledger: &Ledger, license: LicenseId) -> Vec<Detail> {
         let (headers, rules) = (self.headers, ledger.rules(license).map(|row| &*row.rules));
         let is_shared = rules.is_some() || ledger.unit_terms_of(license).is_some();
+        let system_user = self.counted_account(ledger, license).or(headers.system_user.as_ref());
+        let is_shared = is_shared || (system_user.is_some() && ledger.keeps_system_users(license));
         if !is_shared && !headers.may_wait && headers.project.is_none() && self.named.is_empty() {
             return Vec::new();
         }
@@ -50,7 +62,7 @@ impl Wants<'_> {
             }),
             groups: claimed.map(|names| facts::groups(rules, names.iter().map(String::as_str))),
             address: rules.and(self.address.0).map(facts::address),
-            system_user: headers.system_user.clone(),
+            system_user: system_user.cloned(),
             host: self.host.and_then(facts::fact),
             project: headers.project.clone(),
         };

@@ -10,7 +10,11 @@ const WARNING_DAYS: [u64; 3] = [3, 14, 30];
 /// When the licenses of the grant end. It is empty unless this cluster is a site.
 fn ends(ledger: &Ledger) -> impl Iterator<Item = At> {
     let allotments = ledger.site().into_iter().flat_map(|site| &site.allotments);
-    allotments.map(|allotment| allotment.ends_at)
+    allotments.flat_map(|allotment| {
+        let additions = ledger.plan_settings(allotment.plan).additions.iter();
+        let purchases = additions.filter(|it| it.is_purchase && !it.has_ended);
+        purchases.map(|it| it.until).chain([allotment.ends_at])
+    })
 }
 
 /// When the next license of the grant ends, or else when the last one ended.

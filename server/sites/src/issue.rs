@@ -1,15 +1,15 @@
 //! Signs a grant.
 
 use anyhow::{Context, Result, ensure};
-use licensing::sharing::UnitTerms;
+use licensing::id::LicenseId;
 use licensing::site::GrantedLicense;
 use licensing::time::{At, Span};
-use licensing::version::Feature;
+use licensing::version::ClusterVersion;
 use trust::{GRANT_LICENSES_MAX, GrantClaims, IssuerClaims, SigningKey, issue_grant};
 use usher_node::signer::{point, seconds};
 
+use crate::fitting::Fitting;
 use crate::lineage::Request;
-use crate::terms::to_claims;
 
 /// How long a grant lasts unless the vendor chooses an end. A copy of a site can stay unnoticed for this long.
 pub(crate) const DEFAULT_LIFE: Span = Span::from_secs(90 * 86_400);
@@ -25,6 +25,10 @@ pub(crate) struct Issuer<'a> {
 pub(crate) struct Contents {
     pub(crate) customer: String,
     pub(crate) licenses: Vec<GrantedLicense>,
+    /// Those of them that the vendor has just chosen. It is an error if the site cannot take one.
+    pub(crate) new: Vec<LicenseId>,
+    /// The vendor's cluster version.
+    pub(crate) version: ClusterVersion,
     /// The latest end. The grant also ends with its last license, and with the issuer's certificate.
     pub(crate) until: At,
 }
@@ -41,6 +45,8 @@ impl Issuer<'_> {
         let Contents {
             customer,
             licenses,
+            new,
+            version,
             until,
         } = contents;
         ensure!(
@@ -51,29 +57,21 @@ impl Issuer<'_> {
             self.claims.limits.expires_at > seconds(now),
             "the vendor's certificate has expired; renew it with `usher key certify --sites`"
         );
-        let until = until.min(point(self.claims.limits.expires_at));
-        let claim = |mut granted: GrantedLicense| {
-            // The site would refuse the whole grant.
-            granted.settings = granted.settings.up_to(request.version());
-            let license = &mut granted.terms;
-            let name = format!("{}:{}", license.product.code, license.plan.code);
-            ensure!(
-                request.version() >= Feature::ManyUnits.since()
-                    || !granted.settings.units.as_ref().is_some_and(UnitTerms::are_many),
-                "{name} has more units or other names than this site can count; upgrade the site to release 0.4.0 first"
-            );
-            license.ends_at = license.ends_at.min(until);
-            ensure!(
-                seconds(license.ends_at) > seconds(now),
-                "{name} would already have ended; choose a later end"
-            );
-            license
-                .validate()
-                .and_then(|()| granted.validate_settings())
-                .context(name)?;
-            Ok(to_claims(&granted)?)
+        let fitting = Fitting {
+            last,
+            version: version.min(request.version()),
+            until: until.min(point(self.claims.limits.expires_at)),
+            now,
         };
-        let licenses = licenses.into_iter().map(claim).collect::<Result<Vec<_>>>()?;
+        let (mut fitted, mut licenses) = (fitting.fit(licenses), Vec::new());
+        fitted.iter_mut().for_each(|it| licenses.append(&mut it.claims));
+        for it in fitted {
+            if let Some(obstacle) = it.obstacle
+                && (licenses.is_empty() || it.ids.iter().any(|id| new.contains(id)))
+            {
+                return Err(obstacle.context(it.plan));
+            }
+        }
         // The site is ahead if the vendor's records were restored from a backup.
         let serial = last.map_or(0, |last| last.serial).max(request.claims.serial);
         let claims = GrantClaims {
@@ -89,6 +87,7 @@ impl Issuer<'_> {
             customer,
             seen: request.claims.state,
             licenses,
+            version: fitting.is_whole().then_some(fitting.version.get()),
         };
         Ok(issue_grant(
             self.key,

@@ -1,15 +1,18 @@
 //! Sites: customers' clusters that run under a vendor's grant. `docs/sell/sites.md` describes the procedure.
 //!
 //! The files are defined in `trust`, and `licensing` enforces the limits. At the site, `request` proves how the audit log
-//! has continued, and `expiry` warns of the end. At the vendor, `lineage` checks that proof, `issue` signs the grant, and
-//! `record` remembers it; [`offline`] does the same without a cluster.
+//! has continued, and `expiry` warns of the end. At the vendor, `lineage` checks that proof, `fitting` decides what
+//! the site can take, `issue` signs the grant, and `record` remembers it; [`offline`] does the same without a cluster.
 
 pub mod api;
 pub mod expiry;
 pub mod file_text;
+mod fitting;
 mod issue;
 mod lineage;
+pub mod notices;
 pub mod offline;
+mod purchases;
 mod record;
 mod request;
 pub mod spare_seats;

@@ -154,6 +154,7 @@ mod tests {
                 root: AuditHash(*TreeHash::leaf(b"first").as_bytes()),
             },
             licenses: Vec::new(),
+            version: None,
         };
         let judge = |key, first: &[u8]| request(key, first, 100).unwrap().divergence(Some(&last)).ok();
         assert_eq!(judge(1, b"first"), Some(None));

@@ -5,6 +5,7 @@ use licensing::catalogue::{Entitlements, PlanSettings};
 use licensing::id::{LicenseId, PlanId, ProductId};
 use licensing::site::{GrantedLicense, GrantedTerms, Named};
 use licensing::time::At;
+use licensing::version::ClusterVersion;
 use serde::Deserialize;
 use trust::{
     GrantClaims, IssuerClaims, IssuerLimits, PathLength, RootSet, SigningKey, issue_certificate, read_grant_unverified,
@@ -171,6 +172,8 @@ impl Order<'_> {
         }
         Ok(Contents {
             customer,
+            new: licenses.iter().map(|license| license.terms.id).collect(),
+            version: ClusterVersion::NEWEST,
             licenses,
             until: self.until.unwrap_or(now.after(DEFAULT_LIFE)),
         })

@@ -3,14 +3,21 @@
 use licensing::catalogue::LicenseStatus;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use licensing::site::Allotment;
+use licensing::sharing::listed;
+use licensing::site::{Allotment, GrantedAddition};
+use usher_api::counting::UNLIMITED;
+use usher_api::http::time::Timestamp;
 
-/// A notice for each granted license whose pools leave seats unused, and for each such unit.
+/// With more units that have a rest, one notice names them all.
+const UNIT_NOTICES_MAX: usize = 3;
+
+/// A notice for each granted license whose pools leave seats unused, for such units, and for revoked pools that hold seats.
 pub(crate) fn notices(ledger: &Ledger) -> Vec<String> {
     let of = |allotment| {
         notice(ledger, allotment)
             .into_iter()
-            .chain(unit_notices(ledger, allotment))
+            .chain(unit_notices(ledger, allotment).unwrap_or_default())
+            .chain(revoked_pools(ledger, allotment))
     };
     allotments(ledger).flat_map(of).collect()
 }
@@ -33,27 +40,58 @@ fn notice(ledger: &Ledger, allotment: &Allotment) -> Option<String> {
         .map(|name| ["The pool ", name, " has no seats. "].concat())
         .collect();
     let (product, plan) = (&ledger.product(plan.product)?.code, &plan.code);
-    (pooled < granted).then(|| {
+    (pooled < granted && granted < UNLIMITED).then(|| {
+        let dated = first_end(ledger, allotment, |it| it.seats > 0)
+            .map(|end| format!(" Some end at {end}; assign those with `usher license extra-seats`."))
+            .unwrap_or_default();
         format!(
             "{empty}The pools of {product}:{plan} have only {pooled} of its {granted} granted seats. Assign the rest with \
-             `usher license update POOL --seats N`."
+             `usher license update POOL --seats N`.{dated}"
         )
     })
 }
 
-fn unit_notices<'a>(ledger: &'a Ledger, allotment: &'a Allotment) -> impl Iterator<Item = String> {
-    let units = ledger
-        .unit_terms(allotment.plan)
-        .into_iter()
-        .flat_map(|terms| &terms.units);
-    units.filter_map(|(name, unit)| {
-        let plan = ledger.plan(allotment.plan).filter(|_| !allotment.pools.is_empty())?;
-        let (product, plan) = (&ledger.product(plan.product)?.code, &plan.code);
-        let (pooled, granted) = (allotment.sum(|pool| ledger.pooled_units(pool, name)), unit.amount);
-        (pooled < granted).then(|| {
+fn unit_notices(ledger: &Ledger, allotment: &Allotment) -> Option<Vec<String>> {
+    let plan = ledger.plan(allotment.plan).filter(|_| !allotment.pools.is_empty())?;
+    let pools = format!("The pools of {}:{}", ledger.product(plan.product)?.code, plan.code);
+    let units = ledger.unit_terms(plan.id)?.units.iter();
+    let amounts = units.map(|(name, unit)| (name, allotment.sum(|pool| ledger.pooled_units(pool, name)), unit.amount));
+    let spare: Vec<_> = amounts.filter(|(_, pooled, granted)| pooled < granted).collect();
+    if spare.len() > UNIT_NOTICES_MAX {
+        let names = listed(spare.iter().map(|(name, ..)| &***name));
+        return Some(vec![format!(
+            "{pools} do not have all of {names}. Assign the rest with `usher license units`."
+        )]);
+    }
+    let notice = |(name, pooled, granted)| {
+        let dated = first_end(ledger, allotment, |it| it.units.contains_key(name))
+            .map(|end| format!(" Some end at {end}; assign those with `usher license add-units`."))
+            .unwrap_or_default();
+        format!(
+            "{pools} have only {pooled} of its {granted} granted {name}. Assign the rest with `usher license units`.{dated}"
+        )
+    };
+    Some(spare.into_iter().map(notice).collect())
+}
+
+/// The first end among some current additions of a granted license.
+fn first_end(ledger: &Ledger, allotment: &Allotment, is_meant: impl Fn(&GrantedAddition) -> bool) -> Option<Timestamp> {
+    let mut additions = ledger.plan_settings(allotment.plan).additions.iter();
+    additions
+        .find(|it| !it.has_ended && is_meant(it))
+        .map(|it| Timestamp(it.until))
+}
+
+/// The computers of a revoked pool keep their seats for a long time, unlike sessions.
+fn revoked_pools<'a>(ledger: &'a Ledger, allotment: &'a Allotment) -> impl Iterator<Item = String> {
+    allotment.pools.iter().filter_map(|id| {
+        let (pool, held) = (ledger.license(*id)?, ledger.seats_in_use(*id));
+        let name = &ledger.customer(pool.customer)?.name;
+        let is_revoked = matches!(pool.status, LicenseStatus::Revoked { .. });
+        (is_revoked && held > 0 && ledger.activation_terms(pool.plan).is_some()).then(|| {
             format!(
-                "The pools of {product}:{plan} have only {pooled} of its {granted} granted {name}. Assign the rest with \
-                 `usher license units`."
+                "The revoked pool {name} still holds {held} of the granted seats. Each computer frees its seat at its next \
+                 check, or when its permit ends."
             )
         })
     })

@@ -1,10 +1,10 @@
 //! Converts the licenses of a grant between the types of the ledger and the claims of the file.
 
 use licensing::activation::ActivationTerms;
-use licensing::catalogue::{Entitlement, HolderPolicy, License, OfflineMode, PlanSettings, PlanTerms};
-use licensing::id::{PlanId, ProductId};
+use licensing::catalogue::{Entitlement, HolderPolicy, License, LicenseStatus, OfflineMode, PlanSettings, PlanTerms};
+use licensing::id::{LicenseId, PlanId, ProductId};
 use licensing::ledger::Ledger;
-use licensing::site::{GrantedLicense, GrantedTerms, Named};
+use licensing::site::{GrantedAddition, GrantedLicense, GrantedTerms, Named};
 use licensing::time::{At, Span};
 use trust::{EntitlementValue, GrantedActivation, GrantedLicense as Claims, Holder, NameError};
 use usher_node::signer::{entitlement, offline, point, seconds};
@@ -14,7 +14,35 @@ use crate::units;
 /// The end of a license that has none, before it is limited to the grant.
 pub(crate) const NEVER: At = At::from_ms(u64::MAX);
 
-/// The terms of a vendor's license. Extra seats and the late period are not part of them.
+/// A license that a grant can have now.
+pub(crate) fn active(ledger: &Ledger, id: LicenseId) -> Option<&License> {
+    let is_current = |it: &License| (it.starts_at..ledger.usable_until(it).unwrap_or(NEVER)).contains(&ledger.at());
+    ledger
+        .license(id)
+        .filter(|license| license.status == LicenseStatus::Active && is_current(license))
+}
+
+/// The extra seats and the additions of a vendor's license.
+fn additions(ledger: &Ledger, license: LicenseId) -> Vec<GrantedAddition> {
+    let extra = ledger.extra_seats(license).filter(|extra| extra.until > ledger.at());
+    let seats = extra.map(|it| GrantedAddition {
+        until: it.until,
+        seats: it.seats,
+        ..GrantedAddition::default()
+    });
+    let units = ledger
+        .current_units(license)
+        .additions
+        .into_iter()
+        .map(|it| GrantedAddition {
+            until: it.until,
+            units: [(it.unit, it.count)].into(),
+            ..GrantedAddition::default()
+        });
+    units.chain(seats).collect()
+}
+
+/// The terms of a vendor's license. Its end includes the late period.
 pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedLicense> {
     let plan = ledger.plan(license.plan)?.clone();
     let product = ledger.product(plan.product)?.clone();
@@ -25,6 +53,7 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedLi
         units: units::of_license(ledger, license),
         updates_until: ledger.dates(license.id).updates_until,
         updates_days: None,
+        additions: additions(ledger, license.id),
         ..ledger.plan_settings(plan.id).clone()
     };
     let granted = GrantedTerms {
@@ -41,7 +70,7 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedLi
             name: plan.name,
         },
         terms,
-        ends_at: license.expires_at.unwrap_or(NEVER),
+        ends_at: ledger.usable_until(license).unwrap_or(NEVER),
     };
     Some(GrantedLicense {
         terms: granted,
@@ -74,6 +103,8 @@ pub(crate) fn to_claims(license: &GrantedLicense) -> Result<Claims, NameError> {
             HolderPolicy::User => Holder::User,
             HolderPolicy::UserAndFingerprint => Holder::UserAndFingerprint,
             HolderPolicy::NamedUser => Holder::NamedUser,
+            HolderPolicy::SystemUser => Holder::SystemUser,
+            HolderPolicy::SystemUserAndFingerprint => Holder::SystemUserAndFingerprint,
         },
         entitlements: terms
             .entitlements
@@ -93,6 +124,8 @@ pub(crate) fn to_claims(license: &GrantedLicense) -> Result<Claims, NameError> {
         units: settings.units.as_ref().map(units::to_claims),
         offline_start: settings.offline_start,
         refuses_chosen_fingerprints: settings.refuses_chosen_fingerprints,
+        additions: settings.additions.iter().map(units::addition_to_claims).collect(),
+        computers_per_user: settings.computers_per_user,
     })
 }
 
@@ -135,6 +168,8 @@ pub(crate) fn settings(license: &Claims) -> PlanSettings {
         updates_days: None,
         offline_start: license.offline_start,
         refuses_chosen_fingerprints: license.refuses_chosen_fingerprints,
+        additions: license.additions.iter().map(units::addition_from_claims).collect(),
+        computers_per_user: license.computers_per_user,
     }
 }
 
@@ -163,6 +198,8 @@ pub(crate) fn plan_terms(license: &Claims) -> PlanTerms {
             Holder::User => HolderPolicy::User,
             Holder::UserAndFingerprint => HolderPolicy::UserAndFingerprint,
             Holder::NamedUser => HolderPolicy::NamedUser,
+            Holder::SystemUser => HolderPolicy::SystemUser,
+            Holder::SystemUserAndFingerprint => HolderPolicy::SystemUserAndFingerprint,
         },
         entitlements: license
             .entitlements

@@ -5,11 +5,13 @@ use std::collections::BTreeMap;
 use licensing::catalogue::License;
 use licensing::ledger::Ledger;
 use licensing::sharing::{CountedFeature, Counting, Unit, UnitTerms};
+use licensing::site::GrantedAddition;
 use trust::{GrantedFeature, GrantedUnit, GrantedUnits};
+use usher_node::signer::{point, seconds};
 
-/// The units of a vendor's license, with its own amounts. Additions are not part of them: a site could not end them.
+/// The units of a vendor's license, with its own amounts.
 pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<UnitTerms> {
-    let mut terms = ledger.unit_terms(license.plan)?.clone();
+    let mut terms = ledger.unit_terms_of(license.id)?.clone();
     let own = ledger.current_units(license.id).own;
     for (name, unit) in &mut terms.units {
         unit.amount = own.get(name).copied().unwrap_or(unit.amount);
@@ -46,6 +48,25 @@ pub(crate) fn from_claims(granted: &GrantedUnits) -> UnitTerms {
         units: converted(&granted.amounts, unit),
         features: converted(&granted.features, feature),
         default_use: granted.default_use.as_ref().map(|named| converted(named, Clone::clone)),
+    }
+}
+
+pub(crate) fn addition_to_claims(addition: &GrantedAddition) -> trust::GrantedAddition {
+    trust::GrantedAddition {
+        expires_at: seconds(addition.until),
+        seats: addition.seats,
+        units: converted(&addition.units, Clone::clone),
+        is_purchase: addition.is_purchase,
+    }
+}
+
+pub(crate) fn addition_from_claims(claims: &trust::GrantedAddition) -> GrantedAddition {
+    GrantedAddition {
+        until: point(claims.expires_at),
+        seats: claims.seats,
+        units: converted(&claims.units, Clone::clone),
+        is_purchase: claims.is_purchase,
+        has_ended: false,
     }
 }
 

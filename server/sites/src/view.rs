@@ -1,13 +1,16 @@
 //! The three files as the API and `usher grant inspect` show them.
 
+use std::collections::BTreeMap;
+
 use anyhow::{Result, bail};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use trust::{Artefact, GrantClaims, GrantedLicense, LicenseUsage, SiteState, UsageClaims, UsedHour};
+use trust::{Artefact, GrantClaims, GrantedAddition, GrantedLicense, LicenseUsage, SiteState, UsageClaims, UsedHour};
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::plan_terms::Terms;
 use usher_licenses::catalogue::plan_units::PlanUnits;
 use usher_node::signer::point;
+use usher_reports::figures::date;
 use usher_reports::sites::hours::start_of;
 use utoipa::ToSchema;
 
@@ -66,6 +69,18 @@ pub(crate) struct LicenseInGrant {
     /// Builds that were released later are refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     updates_until: Option<Timestamp>,
+    /// Further seats and units, which end before the license. Missing if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    additions: Vec<AdditionInGrant>,
+}
+
+/// Further seats and units of a granted license.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct AdditionInGrant {
+    until: Timestamp,
+    seats: u32,
+    units: BTreeMap<String, u32>,
 }
 
 /// The totals of a usage report.
@@ -81,7 +96,7 @@ pub(crate) struct UsageSummary {
 pub(crate) struct TrueUp {
     /// The vendor's id of the license.
     id: String,
-    /// The granted seats, without overage.
+    /// The granted seats, without overage, in the hour with the most overuse, or else in that of the peak.
     seats: u32,
     /// The most seats in use at the same time.
     peak: u32,
@@ -93,10 +108,19 @@ pub(crate) struct TrueUp {
     sessions: u64,
     /// The number of refused acquires.
     refused: u64,
+    /// The most of each unit that was in use at the same time. Missing if the report has none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schema(required = false)]
+    unit_peaks: BTreeMap<String, u32>,
 }
 
 impl SiteGrant {
     pub(crate) fn of(claims: &GrantClaims) -> Self {
+        let addition = |addition: &GrantedAddition| AdditionInGrant {
+            until: Timestamp(point(addition.expires_at)),
+            seats: addition.seats,
+            units: addition.units.clone(),
+        };
         let license = |license: &GrantedLicense| LicenseInGrant {
             id: license.id.to_string(),
             plan: format!("{}:{}", license.product, license.plan),
@@ -111,6 +135,7 @@ impl SiteGrant {
                 .unwrap_or_default(),
             activation: settings(license).activation.as_ref().map(ActivationSettings::of),
             updates_until: license.updates_until.map(|until| Timestamp(point(until))),
+            additions: license.additions.iter().map(addition).collect(),
         };
         Self {
             site: claims.cluster.to_string(),
@@ -137,16 +162,32 @@ impl RequestedAt {
 
 impl UsageSummary {
     pub(crate) fn of(claims: &UsageClaims) -> Self {
-        let totals = |LicenseUsage { id, seats, hours }: &LicenseUsage| {
+        let totals = |usage: &LicenseUsage| {
+            let LicenseUsage { id, hours, days, .. } = usage;
+            let seats_in = |hour: &trust::UsedHour| {
+                let added = usage
+                    .additions
+                    .iter()
+                    .filter(|it| point(it.expires_at) > start_of(hour));
+                added.fold(usage.seats, |sum, it| sum.saturating_add(it.seats))
+            };
+            let over = |hour: &trust::UsedHour| hour.peak.saturating_sub(seats_in(hour));
+            let units = days.iter().flat_map(|days| &days.units);
+            let unit_peaks =
+                units.filter_map(|(name, days)| Some((name.clone(), days.iter().map(|it| it.peak).max()?)));
             let peak = hours.iter().map(|hour| hour.peak).max().unwrap_or(0);
             TrueUp {
                 id: id.to_string(),
-                seats: *seats,
+                seats: hours
+                    .iter()
+                    .max_by_key(|it| (over(it), it.peak))
+                    .map_or(usage.seats, seats_in),
                 peak,
-                seats_over: peak.saturating_sub(*seats),
-                hours_over: hours.iter().filter(|hour| hour.peak > *seats).count(),
+                seats_over: hours.iter().map(over).max().unwrap_or(0),
+                hours_over: hours.iter().filter(|hour| over(hour) > 0).count(),
                 sessions: hours.iter().map(|hour| u64::from(hour.sessions)).sum(),
                 refused: hours.iter().map(|hour| u64::from(hour.refused)).sum(),
+                unit_peaks: unit_peaks.collect(),
             }
         };
         Self {
@@ -154,6 +195,12 @@ impl UsageSummary {
             to: Timestamp(point(claims.to)),
             licenses: claims.licenses.iter().map(totals).collect(),
         }
+    }
+
+    /// The totals for the site's record. Thousands of units would not fit, and the figures of the licenses have them.
+    pub(crate) fn without_units(mut self) -> Self {
+        self.licenses.iter_mut().for_each(|license| license.unit_peaks.clear());
+        self
     }
 }
 
@@ -180,6 +227,8 @@ pub fn inspect(file: &str) -> Result<Value> {
             json!({
                 "kind": "usage", "site": claims.cluster, "public_key": key.to_string(), "serial": claims.serial,
                 "usage": UsageSummary::of(&claims), "hours": hours.collect::<Vec<_>>(),
+                "unit_days": claims.licenses.iter().flat_map(unit_days).collect::<Vec<_>>(),
+                "activation_days": claims.licenses.iter().flat_map(activation_days).collect::<Vec<_>>(),
             })
         }
         _ => bail!(UNKNOWN_FILE),
@@ -190,5 +239,26 @@ fn hour(license: &LicenseUsage, used: &UsedHour) -> Value {
     json!({
         "license": license.id, "hour": Timestamp(start_of(used)),
         "peak": used.peak, "sessions": used.sessions, "refused": used.refused,
+    })
+}
+
+fn unit_days(license: &LicenseUsage) -> impl Iterator<Item = Value> {
+    let units = license.days.iter().flat_map(|days| &days.units);
+    units
+        .flat_map(|(name, days)| days.iter().map(move |it| (name, it)))
+        .map(|(name, it)| {
+            json!({
+                "license": license.id, "unit": name, "day": date(it.day.into()),
+                "peak": it.peak, "seconds": it.seconds, "refused": it.refused,
+            })
+        })
+}
+
+fn activation_days(license: &LicenseUsage) -> impl Iterator<Item = Value> {
+    license.days.iter().flat_map(|days| &days.activations).map(|it| {
+        json!({
+            "license": license.id, "day": date(it.day.into()),
+            "activated": it.activated, "deactivated": it.deactivated, "in_use": it.in_use,
+        })
     })
 }

@@ -171,7 +171,9 @@ pub(super) async fn view(api: &Api) -> ClusterView {
     let status = api.cluster().status_by_leader().await;
     let of_nodes = notices::of_nodes(api.cluster(), &status).await;
     let of_payments = Vec::from_iter(usher_billing::api::payment_warning(api).await);
-    let missing = api.cluster().audit_missing();
+    let own = api.clone();
+    let of_sites = tokio::task::spawn_blocking(move || usher_sites::notices::alerts(&own));
+    let (of_sites, missing) = (of_sites.await.unwrap_or_default(), api.cluster().audit_missing());
     let read = |ledger: &Ledger| {
         let present = ledger.nodes().filter(|node| node.removed_at.is_none());
         let nodes = present
@@ -205,7 +207,7 @@ pub(super) async fn view(api: &Api) -> ClusterView {
         at: Timestamp(status.at),
         system_time: status.system_time.map(Timestamp),
         clock_notice: clock::notice(&status),
-        notices: [notices(api), of_payments, of_nodes].concat(),
+        notices: [notices(api), of_sites, of_payments, of_nodes].concat(),
         certified_until: Timestamp(api.signer().certified_until()),
         site: api.cluster().ledger(|ledger| ledger.site().is_some()),
         audit,

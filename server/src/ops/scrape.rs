@@ -150,7 +150,7 @@ fn count_part(
             }
             product.sessions += u64::from(seats.sessions);
             product.ghosts += u64::from(seats.ghosts);
-            product.tickets += u64::from(ledger.waiting(license.id));
+            product.tickets += u64::from(ledger.asking(license.id));
             product.units.add(ledger, license.id);
             if expires_by(ledger, license, ledger.at().after(ENDING_WITHIN)) {
                 expiring.push((place, license.id));

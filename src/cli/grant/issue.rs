@@ -31,7 +31,7 @@ pub(super) struct Issue {
     #[command(flatten)]
     request: Input,
 
-    /// A license to grant; can be repeated [default: the active ones of those chosen before]
+    /// A license to grant; can be repeated, and those of one plan add up [default: the active ones of those chosen before]
     #[arg(long, value_name = "ID", conflicts_with = "root_key")]
     license: Vec<String>,
 

@@ -72,7 +72,7 @@ Examples:
         #[command(flatten)]
         to: Destination,
     },
-    /// Site: create a signed usage report with hourly counts and no names
+    /// Site: create a signed usage report with counts and no names
     #[command(after_help = "\
 Examples:
   usher grant usage --from 30d --out site.usage

@@ -2,12 +2,14 @@
 
 use serde_json::Value;
 
-use crate::cli::output::{Page, Style};
-use crate::cli::resource::{Column, cell, entitlements, minute, number, span};
+use crate::cli::output::{Cell, Page, Style};
+use crate::cli::resource::{Column, cell, entitlements, minute, number, span, text};
+use crate::cli::seat_kind::seats_text;
+use crate::cli::unit_flags::counts;
 
 const LICENSES: &[Column] = &[
     ("PLAN", |item| cell(item, "/plan")),
-    ("SEATS", |item| number(item, "/terms/seats")),
+    ("SEATS", |item| Cell::number(seats_text(item, "/terms/seats"))),
     ("OVERAGE", |item| number(item, "/terms/overage_max")),
     ("EXPIRES", |item| minute(item, "/expires_at")),
     ("OFFLINE", |item| cell(item, "/terms/offline")),
@@ -16,9 +18,11 @@ const LICENSES: &[Column] = &[
 ];
 
 const POOLS: &[Column] = &[
-    ("POOL", |item| cell(item, "/name")),
+    ("POOL", |item| {
+        Cell::new(text(item, "/name") + if item["revoked"] == true { " (revoked)" } else { "" })
+    }),
     ("PLAN", |item| cell(item, "/plan")),
-    ("SEATS", |item| number(item, "/seats")),
+    ("SEATS", |item| Cell::number(seats_text(item, "/seats"))),
     ("IN USE", |item| number(item, "/in_use")),
     ("ID", |item| cell(item, "/id")),
 ];
@@ -39,10 +43,36 @@ const POOL_UNITS: &[Column] = &[
 
 const TOTALS: &[Column] = &[
     ("LICENSE", |item| cell(item, "/id")),
-    ("SEATS", |item| number(item, "/seats")),
+    ("SEATS", |item| Cell::number(seats_text(item, "/seats"))),
     ("PEAK", |item| number(item, "/peak")),
     ("SEATS OVER", |item| number(item, "/seats_over")),
     ("HOURS OVER", |item| number(item, "/hours_over")),
+    ("REFUSED", |item| number(item, "/refused")),
+    ("UNITS AT MOST", |item| counts(&item["unit_peaks"])),
+];
+
+const ADDITIONS: &[Column] = &[
+    ("PLAN", |item| cell(item, "/plan")),
+    ("MORE SEATS", |item| number(item, "/seats")),
+    ("MORE UNITS", |item| counts(&item["units"])),
+    ("UNTIL", |item| minute(item, "/until")),
+];
+
+const UNIT_DAYS: &[Column] = &[
+    ("LICENSE", |item| cell(item, "/license")),
+    ("UNIT", |item| cell(item, "/unit")),
+    ("DAY", |item| cell(item, "/day")),
+    ("PEAK", |item| number(item, "/peak")),
+    ("SECONDS", |item| number(item, "/seconds")),
+    ("REFUSED", |item| number(item, "/refused")),
+];
+
+const ACTIVATION_DAYS: &[Column] = &[
+    ("LICENSE", |item| cell(item, "/license")),
+    ("DAY", |item| cell(item, "/day")),
+    ("ACTIVATED", |item| number(item, "/activated")),
+    ("DEACTIVATED", |item| number(item, "/deactivated")),
+    ("IN USE", |item| number(item, "/in_use")),
 ];
 
 const HOURS: &[Column] = &[
@@ -77,6 +107,8 @@ pub(super) fn file(page: Page, contents: &Value) -> String {
 
 pub(super) fn hours(page: Page, contents: &Value) -> String {
     table(page, HOURS, &contents["hours"])
+        + &table(page, UNIT_DAYS, &contents["unit_days"])
+        + &table(page, ACTIVATION_DAYS, &contents["activation_days"])
 }
 
 pub(super) fn usage(page: Page, usage: &Value) -> String {
@@ -110,6 +142,18 @@ fn grant(page: Page, grant: &Value) -> String {
     page.details(&lines)
         + &table(page, LICENSES, &grant["licenses"])
         + &table(page, UNITS, &units(&grant["licenses"], "plan"))
+        + &table(page, ADDITIONS, &additions(&grant["licenses"]))
+}
+
+fn additions(licenses: &Value) -> Value {
+    let mut rows = Vec::new();
+    for license in licenses.as_array().into_iter().flatten() {
+        for mut row in license["additions"].as_array().cloned().unwrap_or_default() {
+            row["plan"] = license["plan"].clone();
+            rows.push(row);
+        }
+    }
+    rows.into()
 }
 
 /// A row for each unit of some licenses or pools, with the member that names its owner.

@@ -7,7 +7,7 @@ use super::Which;
 use crate::cli::Answered;
 use crate::cli::export::{self, Exportable};
 use crate::cli::output::{Cell, Output, remark};
-use crate::cli::resource::{Kind, cell, minute, number, set, text};
+use crate::cli::resource::{Kind, cell, minute, number, remark_on_sites, set, text};
 use crate::client::{Call, Client};
 
 /// How assigned seats are shown.
@@ -110,9 +110,11 @@ impl WithAddress {
         let item = client.call(Call::post(&self.which.path("assign"), &body)).await?;
         KIND.show(output, &item)?;
         // The seat is already assigned, even if the license cannot be read.
-        if let Ok(license) = super::KIND.get(client, &self.which.license).await
-            && text(&license, "/plan/holder") != "named_user"
-        {
+        let Ok(license) = super::KIND.get(client, &self.which.license).await else {
+            return Ok(());
+        };
+        remark_on_sites(&license);
+        if text(&license, "/plan/holder") != "named_user" {
             remark(&format!(
                 "The assignment has no effect yet, because the license's plan gives seats to anyone. To change that, run \
                  `usher plan update {} --holder named-user`.",

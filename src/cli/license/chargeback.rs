@@ -1,10 +1,11 @@
 //! `usher license chargeback`: the use of a license by project, group or user, as CSV.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use jiff::Timestamp;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::Which;
 use crate::cli::output::{Output, remark, write_new};
@@ -49,7 +50,9 @@ impl Chargeback {
         let (path, by) = (self.which.path("analytics/chargeback"), self.by.to_possible_value());
         let call = Call::get(&path).with("by", by.as_ref().map(clap::builder::PossibleValue::get_name));
         let answer = client.call(call.with("from", self.from).with("to", self.to)).await?;
-        if answer["complete"] == false {
+        if answer["at_site"] == true {
+            remark("warning: the license is at a site, whose reports have no names; ask its administrator");
+        } else if answer["complete"] == false {
             let from = minute(&answer, "/from");
             remark(&format!(
                 "warning: this node has the history only from {}",
@@ -68,27 +71,30 @@ impl Chargeback {
 /// The headings and the rows, with the columns of the API's table.
 fn rows(answer: &Value) -> Vec<Vec<String>> {
     const PERIOD: [&str; 3] = ["from", "to", "complete"];
-    let units = || {
-        answer["units"]
-            .as_array()
+    let items = || answer["items"].as_array().into_iter().flatten();
+    let columns = |(member, suffix)| {
+        let names = items().filter_map(|item| item[member].as_object()).flat_map(Map::keys);
+        names
+            .collect::<BTreeSet<_>>()
             .into_iter()
-            .flatten()
-            .filter_map(Value::as_str)
+            .map(move |name| (member, name, suffix))
     };
+    let kinds = [
+        ("unit_hours", "hours"),
+        ("feature_hours", "hours"),
+        ("expired_hours", "expired_hours"),
+    ];
+    let further: Vec<(&str, _, _)> = kinds.into_iter().flat_map(columns).collect();
     let hours = |hours: &Value| hours.as_f64().unwrap_or(0.0).to_string();
     let mut headings = vec![text(answer, "/by"), "sessions".to_owned(), "seat_hours".to_owned()];
-    headings.extend(
-        units()
-            .map(|unit| format!("{unit}_hours"))
-            .chain(PERIOD.map(str::to_owned)),
-    );
+    headings.extend(further.iter().map(|(_, name, suffix)| format!("{name}_{suffix}")));
+    headings.extend(PERIOD.map(str::to_owned));
     let row = |item: &Value| {
         let name = item["name"].as_str().unwrap_or("unknown").to_owned();
         let mut row = vec![name, text(item, "/sessions"), hours(&item["seat_hours"])];
-        row.extend(units().map(|unit| hours(&item["unit_hours"][unit])));
+        row.extend(further.iter().map(|(member, name, _)| hours(&item[member][name])));
         row.extend(PERIOD.map(|member| text(&answer[member], "")));
         row
     };
-    let items = answer["items"].as_array().into_iter().flatten();
-    [headings].into_iter().chain(items.map(row)).collect()
+    [headings].into_iter().chain(items().map(row)).collect()
 }

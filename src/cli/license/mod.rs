@@ -7,6 +7,7 @@ mod change;
 mod chargeback;
 mod extend;
 mod loans;
+mod remove_user;
 mod rules;
 mod rules_import;
 mod rules_view;
@@ -198,6 +199,14 @@ Examples:
 Example:
   usher license unassign lic_… ann@example.com")]
     Unassign(assignments::WithAddress),
+    /// Remove a person who leaves: deny them, end their sessions, free their named seat and disable their account
+    #[command(after_help = "\
+Examples:
+  usher license remove-user ann ann@example.com --all
+  usher license remove-user ann --license lic_…
+
+The names go into the group usher.removed-users, which the first rule denies. Loans stay until they are returned.")]
+    RemoveUser(remove_user::RemoveUser),
     #[command(flatten)]
     Loan(loans::Verb),
     #[command(flatten)]
@@ -316,7 +325,7 @@ impl Verb {
     /// The license that the command is about.
     fn which(&mut self) -> Option<&mut Which> {
         Some(match self {
-            Self::Create(_) | Self::List(_) | Self::TimeZone { .. } => return None,
+            Self::Create(_) | Self::List(_) | Self::RemoveUser(_) | Self::TimeZone { .. } => return None,
             Self::Loan(verb) => return verb.which(),
             Self::Unit(verb) => return verb.which(),
             Self::Rules(rules) => rules.which(),
@@ -371,6 +380,7 @@ impl Noun {
                 return KIND.write(output, &found);
             }
             Verb::Assignments(list) => return list.run(&client, output).await,
+            Verb::RemoveUser(remove) => return remove.run(&client, output).await,
             Verb::Loan(verb) => return verb.run(&client, output).await,
             Verb::Unit(verb) => return verb.run(&client, output).await,
             Verb::Rules(rules) => return rules.run(&client, output).await,

@@ -64,7 +64,9 @@ const LACKED: [(&str, &str); 5] = [
 
 /// Whether a rule also hits requests that lack the fact of a list.
 fn hits_missing(rule: &Value, list: &str) -> bool {
-    rule["match"][list].is_array() && matches!(rule["effect"].as_str(), Some("deny" | "maximum" | "maximum_each"))
+    rule["match"][list].is_array()
+        && rule["match"][list] != serde_json::json!([licensing::sharing::REMOVED_USERS])
+        && matches!(rule["effect"].as_str(), Some("deny" | "maximum" | "maximum_each"))
 }
 
 pub(super) fn rules_text(page: Page, answer: &Value) -> String {

@@ -9,7 +9,7 @@ use super::units_view::{queue_tables, units_table};
 use super::{Which, status, time_zone};
 use crate::cli::failure::Failure;
 use crate::cli::output::{Output, remark};
-use crate::cli::resource::{set, text};
+use crate::cli::resource::{remark_on_sites, set, text};
 use crate::cli::unit_flags::{self, by_name};
 use crate::cli::{Answered, parse};
 use crate::client::{Call, Client};
@@ -20,7 +20,8 @@ pub(super) enum Verb {
     #[command(after_help = "\
 Examples:
   usher license units lic_…
-  usher license units lic_… --set cores=128 --set points=plan")]
+  usher license units lic_… --set cores=128 --set points=plan
+  usher license units lic_… --unit signal_kit=5")]
     Units {
         #[command(flatten)]
         which: Which,
@@ -28,6 +29,14 @@ Examples:
         /// The license's own amount of a unit, or `plan` for that of its plan; can be repeated
         #[arg(long, value_name = "UNIT=N|plan", value_parser = own_amount)]
         set: Vec<(String, Value)>,
+
+        /// A unit that the plan lacks, for this license alone; can be repeated
+        #[arg(long = "unit", value_name = "NAME=N[:largest]", value_parser = unit_flags::unit, conflicts_with = "set")]
+        units: Vec<(String, Value)>,
+
+        /// Take such a unit away; can be repeated
+        #[arg(long, value_name = "NAME", conflicts_with = "set")]
+        remove_unit: Vec<String>,
     },
     /// Add to a unit until a date; additions add up and end by themselves
     #[command(after_help = "\
@@ -142,10 +151,24 @@ impl Verb {
 
     pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
         let units = match self {
-            Self::Units { which, set } if set.is_empty() => client.call(Call::get(&which.path("units"))).await?,
-            Self::Units { which, set } => {
-                let body = json!({"own": by_name("--set", set)?});
-                client.call(Call::patch(&which.path("units"), &body)).await?
+            Self::Units {
+                which,
+                set,
+                units,
+                remove_unit,
+            } => {
+                let body = match (set.is_empty(), units.is_empty() && remove_unit.is_empty()) {
+                    (true, true) => None,
+                    (false, _) => Some(json!({"own": by_name("--set", set)?})),
+                    (true, false) => Some(json!({"units": by_name("--unit", units)?, "remove_units": remove_unit})),
+                };
+                let path = which.path("units");
+                client
+                    .call(
+                        body.as_ref()
+                            .map_or_else(|| Call::get(&path), |body| Call::patch(&path, body)),
+                    )
+                    .await?
             }
             Self::AddUnits {
                 which,
@@ -178,7 +201,9 @@ impl Verb {
                 return Ok(output.answer(&answer, |_| text(&answer, "/token") + "\n")?);
             }
         };
-        Ok(output.answer(&units, |page| units_table(*page, &units))?)
+        output.answer(&units, |page| units_table(*page, &units))?;
+        remark_on_sites(&units);
+        Ok(())
     }
 }
 

@@ -26,6 +26,14 @@ pub(super) fn units_table(page: Page, answer: &Value) -> String {
             .into_iter()
             .chain(counts)
             .chain([limited("/free")])
+            .enumerate()
+            .map(|(place, cell)| {
+                if place > 1 && answer["at_site"] == true {
+                    Cell::number("unknown")
+                } else {
+                    cell
+                }
+            })
             .collect()
     };
     let rows: Vec<_> = items(answer, "units").map(row).collect();

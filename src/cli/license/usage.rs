@@ -17,6 +17,9 @@ const DAY_MS: u64 = 86_400_000;
 /// Days of history that a forecast uses by default. With fewer, it cannot see differences between weeks.
 const FORECAST_DAYS: u64 = 91;
 
+/// Of more units, only those with refusals are replayed with a larger amount.
+const UNITS_REPLAYED_MAX: usize = 16;
+
 #[derive(Debug, Args)]
 pub(super) struct Usage {
     #[command(flatten)]
@@ -60,7 +63,13 @@ impl Usage {
         });
         if license["units"].is_object() {
             answer["units"] = figure("units", self.days, None).await.map_err(fewer_days)?;
-            for item in answer["units"]["items"].as_array_mut().into_iter().flatten() {
+            let has_many = license["units"]
+                .as_object()
+                .is_some_and(|units| units.len() > UNITS_REPLAYED_MAX);
+            // Each replay reads the whole history.
+            let is_of_interest = |item: &&mut Value| !has_many || item["refusals"] != 0;
+            let items = answer["units"]["items"].as_array_mut().into_iter().flatten();
+            for item in items.filter(is_of_interest).take(UNITS_REPLAYED_MAX) {
                 let path = self.which.path("analytics/what-if");
                 let call = Call::get(&path)
                     .with("from", Some(from(self.days)))
@@ -92,6 +101,9 @@ impl Usage {
 fn activation_lines(answer: &Value, is_trial: bool) -> Vec<(&'static str, Cell)> {
     let days = answer["days"].as_array().map_or(&[][..], Vec::as_slice);
     let counts = |member: &'static str| days.iter().filter_map(move |day| day[member].as_u64());
+    if days.is_empty() && answer["at_site"] == true {
+        return vec![("activated computers", Cell::new(NOT_REPORTED))];
+    }
     let started = Some(counts("activated").sum());
     let lines = if is_trial {
         vec![("trials started", started), ("converted", answer["converted"].as_u64())]
@@ -106,6 +118,8 @@ fn activation_lines(answer: &Value, is_trial: bool) -> Vec<(&'static str, Cell)>
     let line = |(name, count): (_, Option<u64>)| (name, Cell::new(count.unwrap_or(0).to_string()));
     lines.into_iter().map(line).collect()
 }
+
+pub(super) const NOT_REPORTED: &str = "unknown: the site has not reported this";
 
 /// The error code for a period with too many records.
 const TOO_MUCH: &str = "INVALID_REQUEST";
@@ -130,6 +144,7 @@ fn or_problem(figure: Result<Value, CallError>) -> Result<Value, CallError> {
 fn lines(answer: &Value, is_named: bool) -> Vec<(String, String)> {
     let seats = seats_text(answer, "/idle/capacity");
     let is_judged = !is_named && seats != "unlimited";
+    let is_at_site = answer["idle"]["at_site"] == true;
     let time = |pointer: &str| minute(answer, pointer).as_text().to_owned();
     let line = |name: &str, text: String| (name.to_owned(), text);
     let mut lines = vec![
@@ -139,7 +154,7 @@ fn lines(answer: &Value, is_named: bool) -> Vec<(String, String)> {
         line("data", on_record(answer)),
         line("seats", seats),
         line("in use", in_use(&answer["idle"], is_judged)),
-        line("refusals", refusals(answer, is_judged)),
+        line("refusals", refusals(answer, is_judged && !is_at_site)),
     ];
     if let Some(counted @ 1..) = answer["peaks"]["refusals_counted"].as_u64() {
         let text = format!("{counted} more attempts, beyond the license's budget of recorded refusals");
@@ -161,6 +176,16 @@ fn lines(answer: &Value, is_named: bool) -> Vec<(String, String)> {
 
 /// Shown if the history is shorter than the requested period.
 fn on_record(answer: &Value) -> String {
+    if answer["idle"]["at_site"] == true {
+        let [from, to] = ["/idle/from", "/idle/to"].map(|member| minute(answer, member));
+        let (from, to) = (from.as_text(), to.as_text());
+        let period = if from == to {
+            String::new()
+        } else {
+            format!(", {from} to {to}")
+        };
+        return format!("from the reports of its site{period}; `usher grant import-usage` adds one");
+    }
     if answer["idle"]["complete"] != false {
         return String::new();
     }
@@ -178,7 +203,12 @@ fn on_record(answer: &Value) -> String {
 
 fn in_use(idle: &Value, is_judged: bool) -> String {
     let (Some(mean), Some(full)) = (idle["mean"].as_f64(), idle["full_share"].as_f64()) else {
-        return "no data for this period".to_owned();
+        return if idle["at_site"] == true {
+            NOT_REPORTED
+        } else {
+            "no data for this period"
+        }
+        .to_owned();
     };
     let full = is_judged.then(|| format!("; every seat {:.1} % of the time", full * 100.0));
     format!(

@@ -13,6 +13,9 @@ pub(super) fn lines(answer: &Value) -> Vec<(String, String)> {
         lines.push((unit.clone(), in_use(item)));
         lines.extend(with_more(&item["what_if"], |more| format!("with {more} more {unit}")));
     }
+    if lines.is_empty() && answer["units"]["at_site"] == true {
+        lines.push(("units".to_owned(), super::usage::NOT_REPORTED.to_owned()));
+    }
     if answer["waiting"].is_object() {
         lines.push(("waits".to_owned(), waits(&answer["waiting"])));
     }

@@ -25,7 +25,7 @@ use licensing::people::{
     SetProvider, SignIn, SignInByProvider, User,
 };
 use licensing::row::Row;
-use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, Mark};
+use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, Mark, SystemUser};
 use licensing::sharing::{ChangeUnits, Counting, Unit, UnitChange, UnitTerms};
 use licensing::time::{At, Hour, Span};
 use licensing::version::ClusterVersion;
@@ -197,6 +197,50 @@ impl Business {
             by_user_and_machine: None,
         });
         self.apply(vec![(None, Acquirer::Machine(ask).with(vec![mark]))]);
+    }
+
+    /// Takes a seat of a new license that counts system users, on a computer with a mark.
+    pub(crate) fn acquire_as_system_user(&mut self) {
+        let (like, key) = (
+            self.ledger.license(license(0)).unwrap(),
+            HolderKey::from_bytes(self.id()),
+        );
+        let plan = CreatePlan {
+            id: PlanId::from_bytes([210; 16]),
+            product: self.ledger.plan(like.plan).unwrap().product,
+            code: "accounts".into(),
+            name: "Accounts".into(),
+            terms: PlanTerms {
+                holder: HolderPolicy::SystemUser,
+                ..terms()
+            },
+        };
+        let new = CreateLicense {
+            id: license(210),
+            plan: plan.id,
+            customer: like.customer,
+            key: SecretHash::from_bytes([210; 32]),
+            key_hint: "HINT".into(),
+            seats: None,
+            starts_at: None,
+            expires_at: None,
+            entitlements: BTreeMap::new(),
+        };
+        let ask = Acquire {
+            license: new.id,
+            ..self.ask()
+        };
+        let user = SystemUser {
+            by_name: key,
+            by_name_and_fingerprint: key,
+            by_name_and_machine: Some(key),
+        };
+        let acquire = Acquirer::Machine(ask).with(vec![Detail::SystemUser(user)]);
+        self.apply(
+            [Command::CreatePlan(plan), Command::CreateLicense(new), acquire]
+                .map(|it| (None, it))
+                .into(),
+        );
     }
 
     /// Returns a permit of an activated license, and ends more sessions of another than one command removes.

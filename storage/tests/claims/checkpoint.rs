@@ -120,6 +120,7 @@ fn the_random_commands_fill_every_table() {
         (None, Command::WriteDocuments(Box::new(write))),
         (None, Command::Erase(Box::default())),
     ]);
+    business.acquire_as_system_user();
     tables.extend(business.ledger.rows().map(|row| row.key().table()));
     let grant = InstallGrant {
         serial: 1,

@@ -186,6 +186,13 @@ async fn a_ticket_whose_connection_ends_is_passed_over_and_an_admin_ends_it() {
         (pool.tickets().await[0]["state"] == "missed").then_some(())
     })
     .await;
+    assert_eq!(
+        pool.server
+            .get(&format!("/licenses/{}", pool.sold.license))
+            .await
+            .expect(200)["waiting"],
+        1
+    );
     pool.server.release(&running).await.expect(200);
     assert_eq!(pool.poll(&next, 0).await.expect(200)["ready"], true);
 
@@ -271,4 +278,91 @@ async fn a_scheduler_counts_for_a_group_and_keeps_its_token_while_the_old_key_wo
         .await
         .expect(200);
     free(None).await.problem(401, "TOKEN_INVALID");
+}
+
+#[tokio::test]
+async fn system_users_are_counted_by_their_account_and_found_by_it() {
+    let terms = json!({"seats": 2, "holder": "system_user", "computers_per_user": 1});
+    let pool = Pool::with(terms, Options::default()).await;
+    let ask = async |host: &str, account: &str| {
+        let body = json!({"license_key": pool.sold.key, "hardware_id": format!("the-host-{host}")});
+        let call = pool
+            .server
+            .client
+            .post(pool.server.url("/licenses/acquire"))
+            .json(&body);
+        Answer::of(
+            call.header("Usher-Account", account)
+                .header("Usher-User", "from-a-variable"),
+        )
+        .await
+    };
+    for account in ["ann", "Ann", "rob"] {
+        ask("shared", account).await.expect(200);
+    }
+    ask("shared", "cy").await.problem(409, "SEAT_LIMIT_REACHED");
+    let refusal = ask("desk", "ann").await.problem(409, "HOLDER_LIMIT_REACHED");
+    assert!(text(&refusal["detail"]).contains("1 other computer"), "{refusal}");
+    let found = pool.server.get("/sessions?search=rob").await.expect(200);
+    let users: Vec<_> = found["items"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|it| &it["system_user"])
+        .collect();
+    assert_eq!(users, ["rob"]);
+}
+
+#[tokio::test]
+async fn a_license_has_a_unit_that_its_plan_lacks_and_rules_for_it() {
+    let pool = Pool::of_cores().await;
+    let change = async |body| pool.server.patch(&pool.path("units"), body).await;
+    assert_eq!(field_of(change(json!({"own": {"kit": 2}})).await), "own");
+    let shown = change(json!({"units": {"Kit": {"amount": 2}}})).await.expect(200);
+    assert_eq!(
+        (&shown["units"][2]["amount"], &shown["units"][2]["only_here"]),
+        (&json!(2), &json!(true))
+    );
+    pool.import("RESERVE 1 kit USER rob").await;
+    pool.ask("a", json!({"kit": 2}), &[ANN])
+        .await
+        .problem(403, "USE_TOO_LARGE");
+    pool.ask("b", json!({"kit": 2}), &[ROB]).await.expect(200);
+    let figures = pool.server.get(&pool.path("analytics/units")).await.expect(200);
+    assert_eq!(
+        (&figures["items"][1]["amount"], &figures["items"][1]["peak"]),
+        (&json!(2), &json!(2))
+    );
+    change(json!({"remove_units": ["kit"]})).await.expect(200);
+    pool.ask("c", json!({"kit": 1}), &[ROB])
+        .await
+        .problem(400, "INVALID_REQUEST");
+}
+
+#[tokio::test]
+async fn a_chargeback_has_counted_features_and_the_time_of_killed_jobs() {
+    let mut terms = Pool::cores();
+    terms["counted_features"] = json!({"solver": {"unit": "cores", "cost": 2}});
+    (terms["ttl_seconds"], terms["heartbeat_seconds"]) = (2.into(), 1.into());
+    let pool = Pool::with(terms, Options::default()).await;
+    pool.ask("killed", json!({"solver": 3}), &[ANN]).await.expect(200);
+    let row = until("the expiry", async || {
+        let mut all = pool
+            .server
+            .get(&pool.path("analytics/chargeback?by=user"))
+            .await
+            .expect(200);
+        Some(all["items"][0].take()).filter(|row| row["expired_sessions"] == 1)
+    })
+    .await;
+    let [cores, solver, expired] = [
+        ("unit_hours", "cores"),
+        ("feature_hours", "solver"),
+        ("expired_hours", "cores"),
+    ]
+    .map(|(member, name)| row[member][name].as_f64().unwrap());
+    assert!(
+        (cores - 2.0 * solver).abs() < 0.000_3 && (expired - 6.0 * 2.0 / 3_600.0).abs() < 0.000_3,
+        "{row}"
+    );
 }

@@ -43,6 +43,9 @@ pub struct GrantClaims {
     pub seen: SiteState,
     /// What the site may hand out.
     pub licenses: Vec<GrantedLicense>,
+    /// `ver`: the cluster version that both sides have, from 4 on. It decides what the site's reports may contain.
+    #[serde(rename = "ver", skip_serializing_if = "Option::is_none")]
+    pub version: Option<u32>,
 }
 
 /// A grant that leads back to a root.
@@ -127,6 +130,7 @@ impl GrantClaims {
                 customer: text(claims, "customer")?,
                 seen: SiteState::read(claims, "seen")?,
                 licenses: objects(claims, "licenses", 1..=GRANT_LICENSES_MAX, GrantedLicense::read)?,
+                version: claims.optional("ver", "a whole number of at most 32 bits", Json::whole)?,
             })
         });
         read.map_err(|source| VerifyError::Claims {

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::claims::{exactly, number, text, time};
-use super::granted_units::GrantedUnits;
+use super::claims::{exactly, list, number, text, time};
+use super::granted_units::{GrantedUnits, counts};
 use crate::json::{Json, JsonError, Members};
 use crate::name::{LicenseId, PlanCode, ProductCode};
 use crate::session::{EntitlementValue, OfflineMode, read_entitlements, read_offline_mode};
@@ -67,6 +67,44 @@ pub struct GrantedLicense {
     /// `rcf`: whether floating seats are refused to chosen fingerprints. Sites before 0.4.0 refuse a grant with this claim.
     #[serde(rename = "rcf", skip_serializing_if = "std::ops::Not::not")]
     pub refuses_chosen_fingerprints: bool,
+    /// `add`: further seats and units with earlier ends. Sites before 0.4.0 refuse a grant with this claim or the next.
+    #[serde(rename = "add", skip_serializing_if = "Vec::is_empty")]
+    pub additions: Vec<GrantedAddition>,
+    /// On how many computers a system user may use one seat; `None` is the default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub computers_per_user: Option<u32>,
+}
+
+/// Seats and units that a license has in addition to its own, until a date.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct GrantedAddition {
+    /// `exp`: when they end.
+    #[serde(rename = "exp")]
+    pub expires_at: UnixSeconds,
+    /// The further seats.
+    pub seats: u32,
+    /// The further amounts by unit.
+    pub units: BTreeMap<String, u32>,
+    /// `lic`: whether they include a whole license, whose sessions end with it.
+    #[serde(rename = "lic", skip_serializing_if = "std::ops::Not::not")]
+    pub is_purchase: bool,
+}
+
+impl GrantedAddition {
+    pub(super) fn read_all(claims: &mut Members) -> Result<Vec<Self>, JsonError> {
+        let read = |addition| {
+            exactly(Members::of(addition, "add")?, |claims| {
+                Ok(Self {
+                    expires_at: time(claims, "exp")?,
+                    seats: number(claims, "seats")?,
+                    units: claims.require("units", "an object of whole numbers of 32 bits", counts)?,
+                    is_purchase: claims.flag("lic")?,
+                })
+            })
+        };
+        let all = claims.optional("add", "a list", |value| list(value, Some))?;
+        all.into_iter().flatten().map(read).collect()
+    }
 }
 
 /// The settings of activations in a grant. No permit of a site is endless.
@@ -121,6 +159,10 @@ pub enum Holder {
     UserAndFingerprint,
     /// A user with a named seat.
     NamedUser,
+    /// An account of the operating system.
+    SystemUser,
+    /// Such an account on a machine.
+    SystemUserAndFingerprint,
 }
 
 impl Holder {
@@ -131,6 +173,8 @@ impl Holder {
             "user" => Some(Self::User),
             "user_and_fingerprint" => Some(Self::UserAndFingerprint),
             "named_user" => Some(Self::NamedUser),
+            "system_user" => Some(Self::SystemUser),
+            "system_user_and_fingerprint" => Some(Self::SystemUserAndFingerprint),
             _ => None,
         }
     }
@@ -161,6 +205,12 @@ impl GrantedLicense {
             units: claims.take("units").map(GrantedUnits::read).transpose()?,
             offline_start: claims.flag("ost")?,
             refuses_chosen_fingerprints: claims.flag("rcf")?,
+            additions: GrantedAddition::read_all(claims)?,
+            computers_per_user: claims.optional(
+                "computers_per_user",
+                "a whole number of at most 32 bits",
+                Json::whole,
+            )?,
         })
     }
 

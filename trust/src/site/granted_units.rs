@@ -60,14 +60,14 @@ impl GrantedUnits {
     }
 }
 
-fn members(value: Json) -> Option<BTreeMap<String, Json>> {
+pub(super) fn members(value: Json) -> Option<BTreeMap<String, Json>> {
     match value {
         Json::Object(members) => Some(members),
         _ => None,
     }
 }
 
-fn counts(value: Json) -> Option<BTreeMap<String, u32>> {
+pub(super) fn counts(value: Json) -> Option<BTreeMap<String, u32>> {
     let members = members(value)?.into_iter();
     members.map(|(name, count)| Some((name, count.whole()?))).collect()
 }

@@ -14,10 +14,10 @@ mod usage;
 pub use claims::{AuditHash, SiteState};
 pub use error::SiteFileError;
 pub use grant::{GRANT_LICENSES_MAX, GrantClaims, VerifiedGrant, issue_grant, read_grant_unverified, verify_grant};
-pub use granted_license::{GrantedActivation, GrantedLicense, Holder};
+pub use granted_license::{GrantedActivation, GrantedAddition, GrantedLicense, Holder};
 pub use granted_units::{GrantedFeature, GrantedUnit, GrantedUnits};
 pub use request::{Continuation, RequestClaims, sign_request, verify_request};
-pub use usage::{LicenseUsage, UsageClaims, UsedHour, sign_usage, verify_usage};
+pub use usage::{ActivationDay, LicenseUsage, UnitDay, UsageClaims, UsedDays, UsedHour, sign_usage, verify_usage};
 
 use crate::jws::Unverified;
 use crate::verify_error::Artefact;

@@ -1,12 +1,15 @@
 //! A site's usage report. It contains counts only: no pools, people or machines.
 
+use std::collections::BTreeMap;
+
 use serde::{Serialize, Serializer};
 
-use super::claims::{list, number, objects, time};
+use super::claims::{exactly, list, number, objects, time};
 use super::error::SiteFileError;
 use super::grant::GRANT_LICENSES_MAX;
+use super::granted_units::members;
 use super::self_signed;
-use crate::json::Json;
+use crate::json::{Json, JsonError, Members};
 use crate::key::{PublicKey, SigningKey};
 use crate::name::{ClusterId, LicenseId};
 use crate::time::UnixSeconds;
@@ -35,8 +38,105 @@ pub struct LicenseUsage {
     pub id: LicenseId,
     /// The granted seats, without overage.
     pub seats: u32,
+    /// `add`: the seats with an earlier end. Like `days`, only for a vendor whose grant has `ver`.
+    #[serde(rename = "add", skip_serializing_if = "Vec::is_empty")]
+    pub additions: Vec<super::GrantedAddition>,
     /// The hours with usage.
     pub hours: Vec<UsedHour>,
+    /// Only for a vendor whose grant has `ver`. Others refuse a report with this claim.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub days: Option<UsedDays>,
+}
+
+/// The units and activations of a license, by days in UTC.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
+pub struct UsedDays {
+    /// For each unit, the days on which it was used or lacking.
+    pub units: BTreeMap<String, Vec<UnitDay>>,
+    /// The days with activations.
+    pub activations: Vec<ActivationDay>,
+}
+
+impl UsedDays {
+    fn read(value: Json) -> Result<Self, JsonError> {
+        exactly(Members::of(value, "days")?, |claims| {
+            Ok(Self {
+                units: claims.require("units", "lists of four numbers by name", days_by_unit)?,
+                activations: claims.require("activations", "lists of four numbers", |value| {
+                    list(value, ActivationDay::read)
+                })?,
+            })
+        })
+    }
+}
+
+fn days_by_unit(value: Json) -> Option<BTreeMap<String, Vec<UnitDay>>> {
+    let units = members(value)?.into_iter();
+    units
+        .map(|(name, days)| Some((name, list(days, UnitDay::read)?)))
+        .collect()
+}
+
+/// One day of a unit, written as a list of its four numbers.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct UnitDay {
+    /// Days since 1970.
+    pub day: u32,
+    /// The most that was in use at the same time.
+    pub peak: u32,
+    /// The use, added up over each second.
+    pub seconds: u64,
+    /// The refusals because not enough was free.
+    pub refused: u32,
+}
+
+impl UnitDay {
+    fn read(value: Json) -> Option<Self> {
+        let [day, peak, seconds, refused] = list(value, Json::whole::<u64>)?.try_into().ok()?;
+        Some(Self {
+            day: day.try_into().ok()?,
+            peak: peak.try_into().ok()?,
+            seconds,
+            refused: refused.try_into().ok()?,
+        })
+    }
+}
+
+impl Serialize for UnitDay {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        (self.day, self.peak, self.seconds, self.refused).serialize(serializer)
+    }
+}
+
+/// One day of activations, written as a list of its four numbers.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct ActivationDay {
+    /// Days since 1970.
+    pub day: u32,
+    /// The activations that began.
+    pub activated: u32,
+    /// Those that ended.
+    pub deactivated: u32,
+    /// The activations at the end of the day.
+    pub in_use: u32,
+}
+
+impl ActivationDay {
+    fn read(value: Json) -> Option<Self> {
+        let [day, activated, deactivated, in_use] = list(value, Json::whole::<u32>)?.try_into().ok()?;
+        Some(Self {
+            day,
+            activated,
+            deactivated,
+            in_use,
+        })
+    }
+}
+
+impl Serialize for ActivationDay {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        [self.day, self.activated, self.deactivated, self.in_use].serialize(serializer)
+    }
 }
 
 /// One hour, written as a list of its four numbers.
@@ -87,7 +187,9 @@ pub fn verify_usage(file: &str) -> Result<(PublicKey, UsageClaims), SiteFileErro
                 Ok(LicenseUsage {
                     id: license.require("id", LicenseId::EXPECTED, Json::parsed)?,
                     seats: number(license, "seats")?,
+                    additions: super::GrantedAddition::read_all(license)?,
                     hours: license.require("hours", "lists of four numbers", |value| list(value, UsedHour::read))?,
+                    days: license.take("days").map(UsedDays::read).transpose()?,
                 })
             })?,
         })

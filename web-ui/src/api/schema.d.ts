@@ -1938,7 +1938,7 @@ export interface paths {
         delete?: never;
         options?: never;
         head?: never;
-        /** Give a license its own amounts of units. A smaller amount ends no session. */
+        /** Give a license its own amounts of units, or units that its plan lacks. A smaller amount ends no session. */
         patch: operations["set_own_units"];
         trace?: never;
     };
@@ -3454,6 +3454,11 @@ export interface components {
     schemas: {
         /** @description The fields that all figures have. */
         AboutFigure: {
+            /**
+             * @description `true` if the license is granted to a site. The period is then limited to what the site has reported, and is empty
+             *     without a report. Waits, names and the effect of more seats are never reported. Missing otherwise.
+             */
+            at_site?: boolean | null;
             /** @description Whether this node has the complete history of the requested period. */
             complete: boolean;
             erased_at?: components["schemas"]["Timestamp"] | null;
@@ -3570,6 +3575,8 @@ export interface components {
         ActivationText: string;
         /** @description The activations of a license in a period. */
         ActivationsByDay: {
+            /** @description `true` if the license is granted to a site. Days that it has not reported are left out. Missing otherwise. */
+            at_site?: boolean | null;
             /** @description For a trial: the licenses that were first used in the period on a computer that had it. Missing otherwise. */
             converted?: number | null;
             /** @description The days in UTC, in order. */
@@ -3582,6 +3589,15 @@ export interface components {
             /** Format: int32 */
             count: number;
             id: string;
+            until: components["schemas"]["Timestamp"];
+        };
+        /** @description Further seats and units of a granted license. */
+        AdditionInGrant: {
+            /** Format: int32 */
+            seats: number;
+            units: {
+                [key: string]: number;
+            };
             until: components["schemas"]["Timestamp"];
         };
         /** @description A subscription, and the license that it gets. */
@@ -4043,6 +4059,8 @@ export interface components {
         /** @description The use of a license by project, group or user. */
         Chargeback: components["schemas"]["AboutFigure"] & {
             by: components["schemas"]["ChargebackBy"];
+            /** @description The counted features that were named in the period. Their cost is a part of the units' hours. */
+            features: string[];
             items: components["schemas"]["ChargebackRow"][];
             /** @description The units that were used in the period. */
             units: string[];
@@ -4054,6 +4072,19 @@ export interface components {
         ChargebackBy: "project" | "group" | "user";
         /** @description The use of one project, group or user. The rows add up to the use of the license. */
         ChargebackRow: {
+            /** @description For `seats` and for each unit: the part of the hours between the last heartbeat of such a session and its expiry. */
+            expired_hours: {
+                [key: string]: number;
+            };
+            /**
+             * Format: int64
+             * @description The sessions that expired, such as those of killed jobs.
+             */
+            expired_sessions: number;
+            /** @description The same for each counted feature that it named. */
+            feature_hours: {
+                [key: string]: number;
+            };
             /** @description `null` for the sessions without one; `unknown` in a table. */
             name?: string | null;
             /**
@@ -4785,7 +4816,7 @@ export interface components {
          * @description What a seat is counted for.
          * @enum {string}
          */
-        Holder: "fingerprint" | "fingerprint_and_instance" | "user" | "user_and_fingerprint" | "named_user";
+        Holder: "fingerprint" | "fingerprint_and_instance" | "user" | "user_and_fingerprint" | "named_user" | "system_user" | "system_user_and_fingerprint";
         HolderKey: string;
         /**
          * @description What holds seats or units.
@@ -5249,6 +5280,8 @@ export interface components {
         Kind: "operator" | "member" | "token";
         /** @description A license: the right to a number of seats of a plan until a date. */
         License: components["schemas"]["FurtherDates"] & {
+            /** @description `true` if it is granted to a site. Only the site then knows what is in use. Missing otherwise. */
+            at_site?: boolean | null;
             billing?: components["schemas"]["BillingSummary"] | null;
             /**
              * Format: int64
@@ -5278,6 +5311,8 @@ export interface components {
             /** @description The kind of its seats. */
             seat: components["schemas"]["SeatKind"];
             seats: components["schemas"]["SeatCount"];
+            /** @description What that site lacks of the license, and when it gets it. Missing in lists, and if there is nothing to say. */
+            site_notices?: string[];
             /** @description The start of the license. */
             starts_at: components["schemas"]["Timestamp"];
             /** @description The current status. */
@@ -5292,7 +5327,7 @@ export interface components {
             version: number;
             /**
              * Format: int32
-             * @description The number of tickets in its queue. Missing if there are none.
+             * @description The number of tickets in its queue whose clients still ask. Missing if there are none.
              */
             waiting?: number | null;
         };
@@ -5377,6 +5412,8 @@ export interface components {
         /** @description A license in a grant. Its terms apply to all pools together. */
         LicenseInGrant: components["schemas"]["PlanUnits"] & {
             activation?: components["schemas"]["ActivationSettings"] | null;
+            /** @description Further seats and units, which end before the license. Missing if there are none. */
+            additions?: components["schemas"]["AdditionInGrant"][];
             expires_at: components["schemas"]["Timestamp"];
             /** @description The vendor's id of the license. */
             id: string;
@@ -5437,11 +5474,15 @@ export interface components {
         LicenseSource: "manual" | "free" | "trial" | "subscription" | "one_time";
         /** @description The seats and units of a license. */
         LicenseUnits: {
+            /** @description `true` if the license is granted to a site. Only the site then knows what is in use. Missing otherwise. */
+            at_site?: boolean | null;
             /** @description The plan's counted features by name. */
             counted_features: {
                 [key: string]: components["schemas"]["CountedFeature"];
             };
             default_use?: components["schemas"]["Counts"] | null;
+            /** @description What that site lacks of the license, and when it gets it. Missing if there is nothing to say. */
+            site_notices?: string[];
             /** @description Its seats first, then its units by name. */
             units: components["schemas"]["UnitLevel"][];
         };
@@ -5910,7 +5951,7 @@ export interface components {
             expires_at?: components["schemas"]["Timestamp"] | null;
             /** @description The text of the site's request file. */
             file: string;
-            /** @description Licenses of one customer, with different plans. Default for a renewal: the active ones of those chosen before. */
+            /** @description Licenses of one customer; those of one plan add up. Default for a renewal: the active ones of those chosen before. */
             licenses?: components["schemas"]["LicenseId"][];
             /** @description Whether the site may fetch renewals from this cluster. Default: as before, at first `false`. */
             self_renewal?: boolean;
@@ -6097,7 +6138,13 @@ export interface components {
              */
             check_every_seconds?: number | null;
             code: components["schemas"]["ShortName"];
-            /** @description Counted features by name, at most 64: each costs so many of a unit. Replaces all existing ones. */
+            /**
+             * Format: int32
+             * @description With the holder `system_user`: on how many computers one user may run at the same time. `null` is the
+             *     default, 3.
+             */
+            computers_per_user?: number | null;
+            /** @description Counted features by name, at most 512: each costs so many of a unit. Replaces all existing ones. */
             counted_features?: {
                 [key: string]: components["schemas"]["NewCountedFeature"];
             } | null;
@@ -6187,7 +6234,7 @@ export interface components {
              */
             ttl_seconds?: number | null;
             /**
-             * @description Counted units by name, at most 16. Replaces all existing ones. With units, a new plan is `strict` by
+             * @description Counted units by name, at most 512. Replaces all existing ones. With units, a new plan is `strict` by
              *     default.
              */
             units?: {
@@ -6622,8 +6669,14 @@ export interface components {
              */
             if_version?: number | null;
             /** @description Amounts by unit; `null` returns to the plan's. Units that are not named stay as they are. */
-            own: {
+            own?: {
                 [key: string]: number | null;
+            };
+            /** @description Instead of `own`: such units to take away. */
+            remove_units?: components["schemas"]["UnitName"][];
+            /** @description Instead of `own`: units that the plan lacks, for this license alone. The plan must have a unit. */
+            units?: {
+                [key: string]: components["schemas"]["PlanUnit"];
             };
         };
         /** @description What an application shows of its license. A trial has neither. */
@@ -6910,6 +6963,8 @@ export interface components {
         Page_License: {
             /** @description The items of this page. */
             items: (components["schemas"]["FurtherDates"] & {
+                /** @description `true` if it is granted to a site. Only the site then knows what is in use. Missing otherwise. */
+                at_site?: boolean | null;
                 billing?: components["schemas"]["BillingSummary"] | null;
                 /**
                  * Format: int64
@@ -6939,6 +6994,8 @@ export interface components {
                 /** @description The kind of its seats. */
                 seat: components["schemas"]["SeatKind"];
                 seats: components["schemas"]["SeatCount"];
+                /** @description What that site lacks of the license, and when it gets it. Missing in lists, and if there is nothing to say. */
+                site_notices?: string[];
                 /** @description The start of the license. */
                 starts_at: components["schemas"]["Timestamp"];
                 /** @description The current status. */
@@ -6953,7 +7010,7 @@ export interface components {
                 version: number;
                 /**
                  * Format: int32
-                 * @description The number of tickets in its queue. Missing if there are none.
+                 * @description The number of tickets in its queue whose clients still ask. Missing if there are none.
                  */
                 waiting?: number | null;
             })[];
@@ -7209,6 +7266,8 @@ export interface components {
                 product: components["schemas"]["ProductId"];
                 /** @description The product's code. */
                 product_code: string;
+                /** @description After a change: what it means for the sites that have licenses of this plan. Missing if there is nothing to say. */
+                site_notices?: string[];
                 /** @description That key. Missing if a release before 0.4.0 or an import has made it. */
                 trial_key?: string | null;
                 trial_license?: components["schemas"]["LicenseId"] | null;
@@ -7862,6 +7921,8 @@ export interface components {
             product: components["schemas"]["ProductId"];
             /** @description The product's code. */
             product_code: string;
+            /** @description After a change: what it means for the sites that have licenses of this plan. Missing if there is nothing to say. */
+            site_notices?: string[];
             /** @description That key. Missing if a release before 0.4.0 or an import has made it. */
             trial_key?: string | null;
             trial_license?: components["schemas"]["LicenseId"] | null;
@@ -7895,11 +7956,17 @@ export interface components {
              */
             check_every_seconds?: number | null;
             /**
+             * Format: int32
+             * @description With the holder `system_user`: on how many computers one user may run at the same time. `null` is the
+             *     default, 3.
+             */
+            computers_per_user?: number | null;
+            /**
              * @description Confirms a change after which applications with an SDK before 0.3.0 are refused, because the entitlements of a
              *     license exceed 256 bytes.
              */
             confirm_large_entitlements?: boolean;
-            /** @description Counted features by name, at most 64: each costs so many of a unit. Replaces all existing ones. */
+            /** @description Counted features by name, at most 512: each costs so many of a unit. Replaces all existing ones. */
             counted_features?: {
                 [key: string]: components["schemas"]["NewCountedFeature"];
             } | null;
@@ -7995,7 +8062,7 @@ export interface components {
              */
             ttl_seconds?: number | null;
             /**
-             * @description Counted units by name, at most 16. Replaces all existing ones. With units, a new plan is `strict` by
+             * @description Counted units by name, at most 512. Replaces all existing ones. With units, a new plan is `strict` by
              *     default.
              */
             units?: {
@@ -8062,6 +8129,8 @@ export interface components {
             name: string;
             /** @description The codes of product and plan, as in the grant. */
             plan: string;
+            /** @description `true` if it is revoked. It is listed while it has seats in use. Missing otherwise. */
+            revoked?: boolean | null;
             /**
              * Format: int32
              * @description The seats that it takes from the grant.
@@ -9113,6 +9182,11 @@ export interface components {
             activation?: components["schemas"]["ActivationSettings"] | null;
             /** @description Whether clients that choose their fingerprint get a seat. */
             allow_chosen_fingerprints: boolean;
+            /**
+             * Format: int32
+             * @description On how many computers a system user may run at the same time. Missing for the default, 3.
+             */
+            computers_per_user?: number | null;
             /** @description Whether an application that has released its seat may start again without a connection. */
             offline_start: boolean;
             /** @description The kind of its seats. */
@@ -9609,7 +9683,7 @@ export interface components {
             refused: number;
             /**
              * Format: int32
-             * @description The granted seats, without overage.
+             * @description The granted seats, without overage, in the hour with the most overuse, or else in that of the peak.
              */
             seats: number;
             /**
@@ -9622,6 +9696,10 @@ export interface components {
              * @description The number of sessions that began.
              */
             sessions: number;
+            /** @description The most of each unit that was in use at the same time. Missing if the report has none. */
+            unit_peaks?: {
+                [key: string]: number;
+            };
         };
         /** @description The use of a unit in some time. */
         UnitFigures: {
@@ -9666,6 +9744,8 @@ export interface components {
              * @description What sessions and loans hold, and for units also ghosts.
              */
             in_use: number;
+            /** @description `true` if only this license has the unit. Missing otherwise. */
+            only_here?: boolean | null;
             /**
              * Format: int32
              * @description The license's own amount; `null` if the plan's applies.
@@ -12932,6 +13012,8 @@ export interface operations {
                 "Usher-Wait"?: string;
                 /** @description The user's name in the operating system, percent-encoded. It is for rules and is not verified. */
                 "Usher-User"?: string;
+                /** @description The name of the process's account, percent-encoded. Plans that count system users count it. */
+                "Usher-Account"?: string;
                 /** @description The project, percent-encoded. It is for rules and chargeback, and is not verified. */
                 "Usher-Project"?: string;
             };
@@ -17603,7 +17685,7 @@ export interface operations {
                 /** @description Only sessions for the product with this id or code. */
                 product?: components["schemas"]["Handle"];
                 /**
-                 * @description Only sessions where one of these contains this text: host name, instance, application, version, public name, key
+                 * @description Only sessions where one of these contains this text: user, system user, project, host name, instance, application, version, public name, key
                  *     hint, customer name or reference, product name or code.
                  */
                 search?: components["schemas"]["Search"];

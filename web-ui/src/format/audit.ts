@@ -264,6 +264,7 @@ const DEACTIVATED: { [cause: string]: string } = {
 const LEFT_QUEUE: { [cause: string]: string } = {
   gave_up: 'the application gave up',
   lapsed: 'the application stopped asking',
+  ended: 'an admin ended it',
   refused: 'the license had changed',
 };
 

@@ -18,6 +18,8 @@ export const OFFLINE_MODES: { value: Plan['offline']; label: string }[] = [
 export const HOLDERS: { value: Plan['holder']; label: string }[] = [
   { value: 'fingerprint', label: 'each machine' },
   { value: 'fingerprint_and_instance', label: 'each instance on a machine' },
+  { value: 'system_user', label: 'each account of the operating system' },
+  { value: 'system_user_and_fingerprint', label: 'each such account on each machine' },
   { value: 'user', label: 'each signed-in user' },
   { value: 'user_and_fingerprint', label: 'each signed-in user on each machine' },
   { value: 'named_user', label: 'each user with an assigned seat' },
@@ -59,6 +61,7 @@ export const TERMS: { [field: string]: string } = {
   ghosts_max: 'Limit of offline apps',
   sessions_per_holder_max: 'Copies one user or device may run',
   holder: 'One seat for',
+  computers_per_user: 'Computers one account may use',
   entitlements: 'Entitlements',
   units: 'Units',
   counted_features: 'Counted features',

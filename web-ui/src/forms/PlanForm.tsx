@@ -71,7 +71,8 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
             body: { product: props.product.id, code: (code ?? codeFor(name)).trim(), ...newTerms(form.values) },
           });
     },
-    successMessage: ({ name }) => (plan ? `${name} was saved.` : `${name} was created.`),
+    successMessage: ({ name, site_notices = [] }) =>
+      plan ? [`${name} was saved.`, ...site_notices.slice(0, 2)].join(' ') : `${name} was created.`,
     onDone: ({ trial_key }) =>
       trial_key && !plan
         ? navigate({ to: '/products/$id/integrate', params: { id: props.product.id }, replace: true })
@@ -89,6 +90,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
     ghosts_max: {},
     offline_start: {},
     sessions_per_holder_max: {},
+    computers_per_user: {},
     entitlements: {},
     units: {},
     counted_features: {},

@@ -94,6 +94,11 @@ function Shown({ license }: { license: License }) {
       {license.reason && license.status !== 'active' && (
         <Callout title={license.status === 'revoked' ? 'Revoked' : 'Suspended'}>{license.reason}</Callout>
       )}
+      {license.at_site && (
+        <Callout title="Granted to a site" tone={license.site_notices ? 'warn' : undefined}>
+          {['Only the site knows what is in use now.', ...(license.site_notices ?? [])].join(' ')}
+        </Callout>
+      )}
       {overdue && (
         <Callout tone="warn" title="Overdue">
           {overdue}

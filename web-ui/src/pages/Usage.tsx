@@ -105,6 +105,11 @@ function OfLicense({ license }: { license: License }) {
           />
         }
       >
+        {license.at_site && (
+          <Status tone="quiet">
+            This license is at a site. The figures have only the times for which its reports were imported.
+          </Status>
+        )}
         {isActivated ? (
           <>
             <FigureHead
@@ -154,8 +159,8 @@ function OfLicense({ license }: { license: License }) {
 }
 
 /** Explains why the figures start later than requested. */
-function Missing({ peaks: { complete, from, kept_from, erased_at }, asked }: { peaks: Peaks; asked: string }) {
-  if (complete) return null;
+function Missing({ peaks: { complete, from, kept_from, erased_at, at_site }, asked }: { peaks: Peaks; asked: string }) {
+  if (complete || at_site) return null;
   if (erased_at) {
     return (
       <Status tone="quiet">

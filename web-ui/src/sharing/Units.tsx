@@ -14,7 +14,7 @@ import { Panel } from '../ui/PageLayout';
 import { QueryResult } from '../ui/QueryResult';
 import { RowButton } from '../ui/RowButton';
 import { useDialog } from '../ui/useDialog';
-import { AddUnitsForm, OwnUnitsForm, SchedulerToken } from './unitDialogs';
+import { AddUnitsForm, FurtherUnitForm, OwnUnitsForm, SchedulerToken } from './unitDialogs';
 import { useUnitSearch } from './useUnitSearch';
 
 const PARTS = [
@@ -25,7 +25,7 @@ const PARTS = [
 ] as const;
 
 export function Units({ license }: { license: License }) {
-  const { dialog, open, close } = useDialog<'own-units' | 'add-units' | 'scheduler'>();
+  const { dialog, open, close } = useDialog<'own-units' | 'add-units' | 'further-unit' | 'scheduler'>();
   const query = useQuery(sharing.units(license.id));
   const may = usePermissions();
   const levels = query.data?.units ?? [];
@@ -43,6 +43,7 @@ export function Units({ license }: { license: License }) {
       {may.support && action('scheduler', 'Token for a scheduler')}
       {maySell && action('own-units', 'Amounts')}
       {maySell && action('add-units', 'Add until a date')}
+      {maySell && action('further-unit', 'Further unit')}
     </>
   );
   return (
@@ -68,6 +69,7 @@ export function Units({ license }: { license: License }) {
       )}
       {dialog === 'own-units' && maySell && <OwnUnitsForm license={license} units={units} onClose={close} />}
       {dialog === 'add-units' && maySell && <AddUnitsForm license={license} units={units} onClose={close} />}
+      {dialog === 'further-unit' && maySell && <FurtherUnitForm license={license} units={units} onClose={close} />}
     </Panel>
   );
 }
@@ -86,11 +88,14 @@ function Level({ license, level, mayEnd }: { license: License; level: UnitLevel;
       <header>
         <b>{isUnlimited(amount) && unit === 'seats' ? 'Unlimited seats' : countsText({ [unit]: amount })}</b>
         <div className="unit-parts small">
-          {PARTS.filter(([part]) => part !== 'set_aside' || level[part] > 0).map(([part, text]) => (
-            <span key={part} data-part={part}>
-              {level[part].toLocaleString('en')} {text}
-            </span>
-          ))}
+          {PARTS.filter(([part]) => !license.at_site && (part !== 'set_aside' || level[part] > 0)).map(
+            ([part, text]) => (
+              <span key={part} data-part={part}>
+                {level[part].toLocaleString('en')} {text}
+              </span>
+            ),
+          )}
+          {level.only_here && <span>only in this license</span>}
         </div>
       </header>
       <div className="bar" aria-hidden>

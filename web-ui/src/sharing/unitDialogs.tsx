@@ -66,6 +66,47 @@ export function OwnUnitsForm({ license, units, onClose }: Props) {
   );
 }
 
+/** Gives the license a unit that its plan lacks. An empty amount takes such a unit away. */
+export function FurtherUnitForm({ license, units, onClose }: Props) {
+  const form = useForm({
+    initialValues: { name: '', amount: '' as number | '' },
+    validate: { name: (name) => (name.trim() ? null : 'Enter a name.') },
+  });
+  useDraft(form);
+  const name = form.values.name.trim().toLowerCase();
+  const known = units.find(({ unit, only_here }) => only_here && unit === name);
+  const save = useSave({
+    send: ({ amount }: typeof form.values, header) =>
+      api.PATCH('/api/v1/licenses/{id}/units', {
+        params: { path: { id: license.id }, header },
+        body:
+          amount === '' && known
+            ? { remove_units: [name] }
+            : { units: { [name]: { amount: Number(amount), counting: known?.counting } } },
+      }),
+    successMessage: () => 'The units were saved.',
+    onDone: onClose,
+  });
+  return (
+    <FormDialog
+      title="A unit for this license alone"
+      submit="Save"
+      busy={save.isPending}
+      error={useFieldErrors(form, save.error, { units: { input: 'name' } })}
+      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      onClose={onClose}
+    >
+      <TextInput label="Name" description="One that the plan lacks" data-autofocus {...form.getInputProps('name')} />
+      <NumberInput
+        label="Amount"
+        description={known && 'Leave it empty to take this unit away'}
+        {...COUNT}
+        {...form.getInputProps('amount')}
+      />
+    </FormDialog>
+  );
+}
+
 export function AddUnitsForm({ license, units, onClose }: Props) {
   const form = useForm({
     initialValues: { unit: units[0]?.unit ?? '', count: '' as number | '', until: addMonths(today(), 1) },

@@ -25,3 +25,24 @@ export function useUnitSearch(units: UnitLevel[]) {
   );
   return { shown: found.filter((unit) => busiest.has(unit)), search };
 }
+
+/** The same for the rows of a form: the last ones, so that a new row is seen. */
+export function useNameSearch(names: string[]) {
+  const [text, setText] = useState('');
+  const [edited, setEdited] = useState<number | null>(null);
+  const places = names.map((_, place) => place);
+  const isFound = (place: number) =>
+    place === edited || !names[place] || names[place].toLowerCase().includes(text.trim().toLowerCase());
+  const found = places.filter(isFound);
+  const search = names.length > SHOWN && (
+    <TextInput
+      type="search"
+      label="Find by name"
+      description={found.length > SHOWN ? `These are the last ${SHOWN} of ${found.length}.` : `Found: ${found.length}`}
+      value={text}
+      onChange={(event) => setText(event.currentTarget.value)}
+      onFocus={() => setEdited(null)}
+    />
+  );
+  return { shown: new Set(search ? found.slice(-SHOWN) : places), search, keep: setEdited };
+}

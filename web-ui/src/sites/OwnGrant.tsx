@@ -6,8 +6,10 @@ import { api, type Schemas } from '../api/client';
 import type { InstalledGrant } from '../api/sites';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
+import { seatNumber } from '../format/seats';
 import { dateText } from '../format/time';
 import { UTC } from '../format/timeZone';
+import { countsText } from '../format/units';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
 import { Callout } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
@@ -21,7 +23,10 @@ import { EndDate } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 import { saveFile } from './files';
 import { InstallForm, PoolForm, UsageReport } from './siteForms';
-import { spareUnits, unitsText } from './units';
+import { additionsText, spareSeats, spareUnits, unitsText } from './units';
+
+/** With more units, the page of a pool has them. */
+const UNIT_COLUMNS_MAX = 4;
 
 export function OwnGrant({ installed: { grant, pools, warning } }: { installed: InstalledGrant }) {
   const { dialog, open, close } = useDialog<'install' | 'usage'>();
@@ -82,10 +87,7 @@ function Pools({ license, pools }: { license: Schemas['LicenseInGrant']; pools: 
   const { dialog, open, close } = useDialog<`pool:${string}`>();
   const [key, setKey] = useState<string | null>(null);
   const { seats, overage_max } = license.terms;
-  const free = Math.max(
-    0,
-    pools.reduce((left, pool) => left - pool.seats, seats + overage_max),
-  );
+  const free = spareSeats(license, pools);
   const spare = spareUnits(license, pools);
   const create = usePermissions().sell && (
     <Button variant="default" size="xs" onClick={() => open(`pool:${license.id}`)}>
@@ -97,19 +99,21 @@ function Pools({ license, pools }: { license: Schemas['LicenseInGrant']; pools: 
       <div className="inside">
         <FactList
           facts={{
-            Seats: seats,
+            Seats: seatNumber(seats),
             Overage: overage_max,
-            'Not in a pool': free,
+            'Not in a pool': seatNumber(free),
             ...(license.units && {
               Units: unitsText(license),
-              'Units not in a pool': Object.entries(spare)
-                .map(([unit, left]) => `${left.toLocaleString('en')} ${unit}`)
-                .join(', '),
+              'Units not in a pool': countsText(spare),
             }),
+            ...(additionsText(license) && { 'In addition': additionsText(license) }),
             Ends: <EndDate time={license.expires_at} />,
           }}
         />
       </div>
+      {pools.some(({ revoked }) => revoked) && (
+        <Callout>A revoked pool holds its seats until its applications learn of it, or their permits end.</Callout>
+      )}
       {pools.length === 0 ? (
         <EmptyState title="No pools yet">Applications need the license key of a pool.</EmptyState>
       ) : (
@@ -121,14 +125,14 @@ function Pools({ license, pools }: { license: Schemas['LicenseInGrant']; pools: 
             {
               label: 'Pool',
               wrap: true,
-              cell: ({ id, name }) => (
+              cell: ({ id, name, revoked }) => (
                 <Link to="/licenses/$id" params={{ id }}>
-                  {name}
+                  {revoked ? `${name} (revoked)` : name}
                 </Link>
               ),
             },
             { label: 'Seats in use', cell: (pool) => <SeatUsage inUse={pool.in_use} limit={pool.seats} /> },
-            ...Object.keys(spare).map((unit) => ({
+            ...(Object.keys(spare).length > UNIT_COLUMNS_MAX ? [] : Object.keys(spare)).map((unit) => ({
               label: `${unit} in use`,
               cell: ({ units }: Schemas['Pool']) => (
                 <SeatUsage inUse={units?.[unit]?.in_use ?? 0} limit={units?.[unit]?.amount ?? 0} />

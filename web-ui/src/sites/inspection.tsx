@@ -13,7 +13,7 @@ import { ShortId } from '../ui/CopyIcon';
 import { FactList } from '../ui/FactList';
 import { QueryResult } from '../ui/QueryResult';
 import { Table } from '../ui/Table';
-import { unitsText } from './units';
+import { additionsText, unitsText } from './units';
 
 type Inspected = Schemas['InspectedFile'];
 
@@ -106,6 +106,11 @@ function Grant({ grant }: { grant: Schemas['SiteGrant'] }) {
             {license.name} has {unitsText(license)}.
           </Text>
         ))}
+      {grant.licenses.filter(additionsText).map((license) => (
+        <Text key={license.id} size="sm">
+          In addition, {license.name} has {additionsText(license)}.
+        </Text>
+      ))}
     </>
   );
 }

@@ -7,9 +7,11 @@ import { useState } from 'react';
 import { api, body, type Schemas } from '../api/client';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
+import { isUnlimited, seatNumber } from '../format/seats';
 import { endOfDay, startOfDay } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { useFieldErrors } from '../forms/useFieldErrors';
+import { useNameSearch } from '../sharing/useUnitSearch';
 import { FormDialog } from '../ui/FormDialog';
 import { QueryResult } from '../ui/QueryResult';
 import { FileChoice, saveFile } from './files';
@@ -55,12 +57,13 @@ export function PoolForm(props: {
   const form = useForm({
     initialValues: {
       name: '',
-      seats: Math.max(0, free - license.terms.overage_max) as number | '',
+      seats: (isUnlimited(free) ? free : Math.max(0, free - license.terms.overage_max)) as number | '',
       units: Object.values(spare),
     },
     validate: { name: (name) => (name.trim() ? null : 'Enter a name.') },
   });
   useDraft(form);
+  const { shown, search } = useNameSearch(Object.keys(spare));
   const save = useSave({
     send: ({ name, seats, units }: typeof form.values, header) =>
       api.POST('/api/v1/grant/pools', {
@@ -95,21 +98,25 @@ export function PoolForm(props: {
       <TextInput label="Name" placeholder="Engineering" data-autofocus {...form.getInputProps('name')} />
       <NumberInput
         label="Seats"
-        description={`At most ${free}, including overage.`}
+        description={isUnlimited(free) ? `${seatNumber(free)} for each pool.` : `At most ${free}, including overage.`}
         allowDecimal={false}
         allowNegative={false}
         {...form.getInputProps('seats')}
       />
-      {Object.entries(spare).map(([unit, left], place) => (
-        <NumberInput
-          key={unit}
-          label={`Amount of ${unit}`}
-          description={`At most ${left.toLocaleString('en')}.`}
-          allowDecimal={false}
-          allowNegative={false}
-          {...form.getInputProps(`units.${place}`)}
-        />
-      ))}
+      {search}
+      {Object.entries(spare).map(
+        ([unit, left], place) =>
+          (shown.has(place) || form.errors[`units.${place}`]) && (
+            <NumberInput
+              key={unit}
+              label={`Amount of ${unit}`}
+              description={`At most ${left.toLocaleString('en')}.`}
+              allowDecimal={false}
+              allowNegative={false}
+              {...form.getInputProps(`units.${place}`)}
+            />
+          ),
+      )}
     </FormDialog>
   );
 }
@@ -158,8 +165,9 @@ export function UsageReport({ grant, onClose }: { grant: Schemas['SiteGrant']; o
       </SimpleGrid>
       <QueryResult query={report}>{({ usage }) => <UsageTotals usage={usage} grant={grant} />}</QueryResult>
       <Text size="sm">
-        The file has the peak and the numbers of sessions and refusals for each hour, and no names of pools, people or
-        machines. <code>usher grant inspect</code> shows all of it. Nothing is sent to the vendor.
+        The file has the peak and the numbers of sessions and refusals for each hour, the units and activations of each
+        day, and no names of pools, people or machines. <code>usher grant inspect</code> shows all of it. Nothing is
+        sent to the vendor.
       </Text>
     </FormDialog>
   );

@@ -1,20 +1,47 @@
 // The units of a granted license.
 import type { Schemas } from '../api/client';
+import { isUnlimited } from '../format/seats';
+import { dateText } from '../format/time';
+import { countsText } from '../format/units';
 
 type Granted = Schemas['LicenseInGrant'];
 
 /** Such as "64 cores, 500 credits"; empty without units. */
 export const unitsText = ({ units = {} }: Granted) =>
-  Object.entries(units)
-    .map(([name, { amount }]) => `${amount.toLocaleString('en')} ${name}`)
-    .join(', ');
+  countsText(Object.fromEntries(Object.entries(units).map(([name, { amount }]) => [name, amount])));
+
+const current = ({ additions = [] }: Granted) => additions.filter(({ until }) => Date.parse(until) > Date.now());
+
+/** Such as "2 seats, 32 cores until 3 Mar 2027"; empty if none is current. */
+export const additionsText = (license: Granted) =>
+  current(license)
+    .map(
+      ({ seats, units, until }) => `${countsText({ ...(seats > 0 && { seats }), ...units })} until ${dateText(until)}`,
+    )
+    .join('; ');
+
+/** The seats that the pools leave, with overage and additions. Unlimited seats are not divided. */
+export function spareSeats(license: Granted, pools: Schemas['Pool'][]): number {
+  const { seats, overage_max } = license.terms;
+  const all = current(license).reduce((sum, addition) => sum + addition.seats, seats + overage_max);
+  return isUnlimited(seats)
+    ? seats
+    : Math.max(
+        0,
+        pools.reduce((left, pool) => left - pool.seats, all),
+      );
+}
 
 /** What the pools leave of each unit. */
-export function spareUnits({ units = {} }: Granted, pools: Schemas['Pool'][]): { [unit: string]: number } {
+export function spareUnits(license: Granted, pools: Schemas['Pool'][]): { [unit: string]: number } {
+  const { units = {} } = license;
+  const added = (name: string) => current(license).reduce((sum, addition) => sum + (addition.units[name] ?? 0), 0);
   const spare = (name: string, amount: number) =>
     Math.max(
       0,
       pools.reduce((left, pool) => left - (pool.units?.[name]?.amount ?? 0), amount),
     );
-  return Object.fromEntries(Object.entries(units).map(([name, { amount }]) => [name, spare(name, amount)]));
+  return Object.fromEntries(
+    Object.entries(units).map(([name, { amount }]) => [name, spare(name, amount + added(name))]),
+  );
 }

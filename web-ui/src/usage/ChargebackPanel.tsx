@@ -68,15 +68,20 @@ export function ChargebackPanel({ license, asked: period }: { license: License; 
 
 const UNITS_LISTED = 6;
 
-function Rows({ chargeback: { by, units, items, complete } }: { chargeback: Chargeback }) {
+function Rows({ chargeback }: { chargeback: Chargeback }) {
+  const { by, items, complete } = chargeback;
+  const units = [...chargeback.units, ...(chargeback.features ?? [])];
+  const hoursOf = (row: Row, unit: string) => row.unit_hours[unit] ?? row.feature_hours?.[unit] ?? 0;
+  const expired = items.reduce((all, { expired_sessions = 0 }) => all + expired_sessions, 0);
+  if (chargeback.at_site) return <EmptyState title="Only the site has names" />;
   if (items.length === 0) return <EmptyState title="No sessions in this period" />;
-  const sum = (unit: string) => items.reduce((all, { unit_hours }) => all + (unit_hours[unit] ?? 0), 0);
+  const sum = (unit: string) => items.reduce((all, row) => all + hoursOf(row, unit), 0);
   const shown =
     units.length > UNITS_LISTED ? units.toSorted((one, other) => sum(other) - sum(one)).slice(0, UNITS_LISTED) : units;
   const ofUnit = (unit: string): Column<Row> => ({
     label: `Hours of ${unit}`,
     align: 'right',
-    cell: ({ unit_hours }) => hours(unit_hours[unit]),
+    cell: (row) => hours(hoursOf(row, unit)),
   });
   return (
     <>
@@ -94,6 +99,12 @@ function Rows({ chargeback: { by, units, items, complete } }: { chargeback: Char
       />
       {units.length > shown.length && (
         <p className="dim small">These are the most used units. The file has all {units.length}.</p>
+      )}
+      {expired > 0 && (
+        <p className="dim small">
+          Sessions that expired: {expired.toLocaleString('en')}. The file shows their time after the last heartbeat
+          separately.
+        </p>
       )}
       {items.length > LISTED && <p className="dim small">The file has all {items.length.toLocaleString('en')} rows.</p>}
     </>

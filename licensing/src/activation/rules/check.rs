@@ -2,7 +2,7 @@
 
 use crate::activation::rules::keep::Contact;
 use crate::activation::rules::start::Seat;
-use crate::activation::{CheckPermit, Permit, Presented, Recreated};
+use crate::activation::{CheckPermit, Deactivation, Permit, Presented, Recreated};
 use crate::actor::Actor;
 use crate::catalogue::rules::usable::check_usable;
 use crate::command::{Command, Proposal};
@@ -40,6 +40,9 @@ impl Ledger {
             let own = ledger.activation_for(license, check.presented.activation, check.hardware);
             own.map(|row| row.no)
         });
+        if let Some(no) = self.stopped_by(check) {
+            self.deactivate(Actor::System, license, no, Deactivation::Ended);
+        }
         let found = self.seat_of_permit(check, self.meta.seq);
         if let Some(ghost) = self.ghost_of_permit(check, &found) {
             self.ghosts.add(ghost);
@@ -63,7 +66,7 @@ impl Ledger {
             return Some(Outcome::Rejected(rejection));
         }
         let terms = self.catalogue.known_terms(check.license);
-        if self.has_overdue(check.license) {
+        if self.has_overdue(check.license) || self.stopped_by(check).is_some() {
             return None;
         }
         let found = self.seat_of_permit(check, self.meta.seq.next());

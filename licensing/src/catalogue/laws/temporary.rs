@@ -9,6 +9,7 @@ use crate::ledger::Ledger;
 use crate::outcome::Outcome;
 use crate::seat::SeatRequest;
 use crate::time::At;
+use crate::version::Feature;
 use crate::write::Write;
 
 /// The command of a step, if it was accepted.
@@ -46,8 +47,12 @@ pub(crate) fn ended_by_themselves(step: Step<'_>) -> Vec<At> {
 /// EndsOnItsDate: extra seats and previous keys do not end by themselves before their date, and no key works after it.
 pub(crate) fn ends_on_its_date(step: Step<'_>) -> Verdict {
     let at = step.after.at();
+    // A pool's extra seats also end with the addition in the grant that they were taken from.
+    let is_fitted = step.after.site().is_some()
+        && step.proposal.command == Command::Tick
+        && step.after.supports(Feature::WholeGrants);
     for until in ended_by_themselves(step) {
-        require("EndsOnItsDate", until <= at, || {
+        require("EndsOnItsDate", until <= at || is_fitted, || {
             format!("ended at {at:?}, before {until:?}")
         })?;
     }

@@ -21,9 +21,10 @@ impl Ledger {
     pub(crate) fn put_license(&mut self, actor: Actor, put: &PutLicense) -> Result<Outcome, Rejection> {
         let checked = |setting: &LicenseSetting| match setting {
             LicenseSetting::Dates(dates) => self.checked_dates(&put.license, *dates).map(LicenseSetting::Dates),
-            LicenseSetting::CombinesRules(_) | LicenseSetting::ShowsNames(_) => {
+            LicenseSetting::CombinesRules(_) | LicenseSetting::ShowsNames(_) | LicenseSetting::ShownGroups(_) => {
                 Err(not_allowed("this setting changes only with the rules of the license"))
             }
+            LicenseSetting::OwnUnits(_) => Err(not_allowed("this setting changes only with the units of the license")),
         };
         let settings = put.settings.iter().map(checked).collect::<Result<Vec<_>, _>>()?;
         let outcome = match &put.license {
@@ -40,6 +41,7 @@ impl Ledger {
     pub(crate) fn change_license_settings(&mut self, license: LicenseId, changes: &[LicenseSetting]) {
         let (in_list, stored) = (self.supports(Feature::SettingLists), &mut self.catalogue.settings);
         stored.put_license(license, stored.of_license(license).with(changes), in_list);
+        self.catalogue.merge_units(license);
         self.sessions
             .move_license_end(license, self.catalogue.license_end(license));
     }
@@ -163,7 +165,9 @@ impl Ledger {
         license.status = LicenseStatus::Revoked {
             reason: Arc::clone(reason),
         };
-        Ok(self.change_license(license))
+        let outcome = self.change_license(license);
+        self.free_with_permits(id);
+        Ok(outcome)
     }
 
     /// Changes a license's end in either direction, even after it has passed. An earlier end applies to each session

@@ -90,7 +90,11 @@ impl Ledger {
                     .map_or(Ok(()), |terms| after.check_offline_start(terms))
             }
             PlanSetting::OfflineStart(_) => after.check_offline_start(self.terms_after(plan)?),
-            PlanSetting::RefusesChosenFingerprints(_) | PlanSetting::UpdatesDays(None) => Ok(()),
+            PlanSetting::RefusesChosenFingerprints(_)
+            | PlanSetting::UpdatesDays(None)
+            | PlanSetting::ComputersPerUser(None) => Ok(()),
+            PlanSetting::ComputersPerUser(Some(most)) => validate::count("computers_per_user", *most, 1..=10_000),
+            PlanSetting::Additions(_) => Err(not_allowed("only a grant sets the additions of a plan")),
             PlanSetting::UpdatesDays(Some(days)) => validate::count("updates_days", *days, 1..=3_650),
             PlanSetting::UpdatesUntil(_) => Err(not_allowed("only a grant sets the end of updates of a plan")),
         }
@@ -110,6 +114,7 @@ impl Ledger {
     pub(crate) fn put_plan_settings(&mut self, plan: PlanId, settings: PlanSettings) {
         let in_list = self.supports(Feature::SettingLists);
         self.catalogue.settings.put_plan(plan, settings, in_list);
+        self.catalogue.merge_units_of_plan(plan);
     }
 
     fn create_plan(&mut self, create: &CreatePlan) -> Result<Outcome, Rejection> {

@@ -7,7 +7,9 @@ use crate::bulk::bulk;
 use crate::by_hash::ByHash;
 use crate::catalogue::state::settings::Settings;
 use crate::catalogue::state::temporary::Temporary;
-use crate::catalogue::{Customer, Dates, Entitlements, License, Plan, Product, SeatLimit, Terms, json_bytes, merge};
+use crate::catalogue::{
+    Customer, Dates, Entitlements, License, Plan, PlanSettings, Product, SeatLimit, Terms, json_bytes, merge,
+};
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::row::rows::Rows;
 use crate::row::{LoadError, RowKey, Table};
@@ -23,6 +25,8 @@ pub(crate) struct Catalogue {
     pub(crate) temporary: Temporary,
     pub(crate) settings: Settings,
     index: Index,
+    /// For each license with further units: the settings of its plan with those units.
+    with_units: BTreeMap<LicenseId, PlanSettings>,
 }
 
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -106,7 +110,7 @@ impl Catalogue {
         };
         let entitlements = own.or_else(|| self.index.of_plan.get(&plan.id))?;
         let extra = self.temporary.seats.get(license.id).map_or(0, |extra| extra.seats);
-        let (settings, mut dates) = (self.settings.of_plan(plan.id), self.own_dates(license.id));
+        let (settings, mut dates) = (self.settings_for(license), self.own_dates(license.id));
         dates.updates_until = settings.updates_until.or(dates.updates_until);
         Some(Terms {
             settings,
@@ -118,6 +122,39 @@ impl Catalogue {
             entitlements,
             seat_limit: SeatLimit::new(&plan.terms, license.seats, extra),
         })
+    }
+
+    /// The settings of a license's plan, with the units that only the license has.
+    pub(crate) fn settings_for(&self, license: &License) -> &PlanSettings {
+        let merged = self.with_units.get(&license.id);
+        merged.unwrap_or_else(|| self.settings.of_plan(license.plan))
+    }
+
+    /// Follows a change of a license's plan or settings.
+    pub(crate) fn merge_units(&mut self, license: LicenseId) {
+        self.with_units.remove(&license);
+        self.with_units.extend(self.merged(license));
+    }
+
+    /// Follows a change of a plan's settings.
+    pub(crate) fn merge_units_of_plan(&mut self, plan: PlanId) {
+        let is_of_plan = |id: &&LicenseId| self.licenses.get(**id).is_some_and(|license| license.plan == plan);
+        for license in self.with_units.keys().filter(is_of_plan).copied().collect::<Vec<_>>() {
+            self.merge_units(license);
+        }
+    }
+
+    fn merged(&self, license: LicenseId) -> Option<(LicenseId, PlanSettings)> {
+        let own = self.settings.licenses.get(license)?.settings.own_units.as_ref()?;
+        Some((
+            license,
+            self.settings.of_plan(self.licenses.get(license)?.plan).with_units(own),
+        ))
+    }
+
+    fn merged_of_rows(&self) -> BTreeMap<LicenseId, PlanSettings> {
+        let rows = self.settings.licenses.iter();
+        rows.filter_map(|row| self.merged(row.license)).collect()
     }
 
     /// Like `terms`, for a license that exists.
@@ -182,7 +219,9 @@ impl Catalogue {
             }
         }
         self.index.add_license(&license, self.plans.get(license.plan));
+        let id = license.id;
         self.licenses.put(license);
+        self.merge_units(id);
     }
 
     /// Builds the indexes from loaded rows and checks that the rows are consistent.
@@ -203,6 +242,7 @@ impl Catalogue {
         }
         self.index = self.index_of_rows();
         self.settings.build_index();
+        self.with_units = self.merged_of_rows();
         let references = self
             .customers
             .iter()
@@ -228,7 +268,10 @@ impl Catalogue {
     }
 
     pub(crate) fn index_follows_rows(&self) -> bool {
-        self.index == self.index_of_rows() && self.temporary.index_follows_rows() && self.settings.index_follows_rows()
+        self.index == self.index_of_rows()
+            && self.with_units == self.merged_of_rows()
+            && self.temporary.index_follows_rows()
+            && self.settings.index_follows_rows()
     }
 
     fn index_of_rows(&self) -> Index {

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::time::{At, Span};
+use crate::version::Feature;
 
 /// A product.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,6 +53,18 @@ pub enum HolderPolicy {
     /// One seat per e-mail address that has a named seat, on any number of machines; an acquire without a verified
     /// token for such an address is rejected.
     NamedUser,
+    /// One seat per account name of the operating system, on a few machines; an acquire without one counts by its
+    /// fingerprint.
+    SystemUser,
+    /// One seat per account name and fingerprint; an acquire without a name counts by its fingerprint.
+    SystemUserAndFingerprint,
+}
+
+impl HolderPolicy {
+    /// Whether the account name is a part of the holder.
+    pub const fn counts_system_users(self) -> bool {
+        matches!(self, Self::SystemUser | Self::SystemUserAndFingerprint)
+    }
 }
 
 /// The value of an entitlement.
@@ -110,6 +123,17 @@ pub struct PlanTerms {
     pub holder: HolderPolicy,
     /// The entitlements of a license of this plan, unless the license overrides them by name.
     pub entitlements: Entitlements,
+}
+
+impl PlanTerms {
+    /// The newest feature among its values.
+    pub const fn needs(&self) -> Feature {
+        if self.holder.counts_system_users() {
+            Feature::SystemUsers
+        } else {
+            Feature::First
+        }
+    }
 }
 
 /// A plan: a variant of a product.

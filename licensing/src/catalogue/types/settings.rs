@@ -1,11 +1,15 @@
 //! The settings of plans and licenses. They are stored and sent as lists, so a new setting is one line here.
 
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::activation::ActivationTerms;
-use crate::catalogue::{CreateLicense, CreatePlan, Dates, UpdateLicense, UpdatePlan};
+use crate::catalogue::{CreateLicense, CreatePlan, Dates, PlanTerms, UpdateLicense, UpdatePlan};
 use crate::id::{LicenseId, PlanId};
-use crate::sharing::UnitTerms;
+use crate::sharing::{UnitTerms, Units};
+use crate::site::GrantedAddition;
 use crate::time::At;
 use crate::version::{ClusterVersion, Feature};
 use crate::write::Write;
@@ -115,6 +119,10 @@ settings! {
     RefusesChosenFingerprints(refuses_chosen_fingerprints: bool) needs MeasuredOnly;
     /// The days of updates that the server gives a new license unless the request says otherwise.
     UpdatesDays(updates_days: Option<u32>) needs UpdatePeriods;
+    /// At a site, the parts of the plan's seats and units that end before the grant, in the order of their ends.
+    Additions(additions: Vec<GrantedAddition>) needs WholeGrants;
+    /// On how many computers a system user may use one seat at the same time; `None` is the default.
+    ComputersPerUser(computers_per_user: Option<u32>) needs SystemUsers;
 }
 
 settings! {
@@ -128,6 +136,25 @@ settings! {
     CombinesRules(combines_rules: bool) needs RuleSettings;
     /// Whether a holder of its key sees who uses it.
     ShowsNames(shows_names: bool) needs RuleSettings;
+    /// The units that it has beside those of its plan.
+    OwnUnits(own_units: Option<Arc<Units>>) needs OwnUnits;
+    /// Those groups of its rules that a user's token has shown.
+    ShownGroups(shown_groups: Option<Arc<BTreeSet<Arc<str>>>>) needs RuleSettings;
+}
+
+impl PlanSettings {
+    /// The default of [`Self::computers_per_user`].
+    pub const COMPUTERS_PER_USER: u32 = 3;
+
+    /// The settings for a license with further units. A plan without units counts none, so it stays as it is.
+    pub(crate) fn with_units(&self, own: &Units) -> Self {
+        let mut settings = self.clone();
+        if let Some(UnitTerms { units, features, .. }) = &mut settings.units {
+            let added = own.iter().filter(|(name, _)| !features.contains_key(*name));
+            units.extend(added.map(|(name, unit)| (Arc::clone(name), *unit)));
+        }
+        settings
+    }
 }
 
 /// Create or change a plan. The settings that it does not name stay as they are.
@@ -140,7 +167,22 @@ pub struct PutPlan {
 impl PutPlan {
     pub(crate) fn needs(&self) -> Feature {
         let settings = self.settings.iter().map(PlanSetting::needs);
-        settings.fold(Feature::SettingLists, Ord::max)
+        settings.fold(self.plan.needs().max(Feature::SettingLists), Ord::max)
+    }
+}
+
+impl Write<CreatePlan, UpdatePlan> {
+    pub(crate) fn needs(&self) -> Feature {
+        match self {
+            Self::Create(create) => create.terms.needs(),
+            Self::Update(update) => update.needs(),
+        }
+    }
+}
+
+impl UpdatePlan {
+    pub(crate) fn needs(&self) -> Feature {
+        self.terms.as_ref().map_or(Feature::First, PlanTerms::needs)
     }
 }
 

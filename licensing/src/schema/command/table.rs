@@ -63,8 +63,6 @@ impl AtSite {
 }
 
 const SET_BY_GRANT: AtSite = AtSite::Refused(AtSite::SET_BY_GRANT);
-const NO_EXTRA_SEATS: AtSite =
-    AtSite::Refused("the grant of a site has no extra seats; change the seats of the pool instead");
 const NO_MOVE: AtSite = AtSite::Refused("a pool of a site cannot move to another customer; create a new pool instead");
 
 /// What a command may add to the memory of the nodes. `Ledger::weigh` turns it into bytes.
@@ -146,8 +144,8 @@ impl Command {
             Self::RevokeSession { .. } => ("revoke_session", First, Nothing, Allowed, Adds::Nothing, Effects),
             Self::CreateProduct(it) => ("create_product", First, Product(it.id), SET_BY_GRANT, Adds::Needed, Whole),
             Self::UpdateProduct(it) => ("update_product", First, Product(it.id), Allowed, Adds::Nothing, Whole),
-            Self::CreatePlan(it) => ("create_plan", First, Plan(it.id), SET_BY_GRANT, Adds::Needed, Whole),
-            Self::UpdatePlan(it) => ("update_plan", First, Plan(it.id), WithinGrant, Adds::Nothing, Whole),
+            Self::CreatePlan(it) => ("create_plan", it.terms.needs(), Plan(it.id), SET_BY_GRANT, Adds::Needed, Whole),
+            Self::UpdatePlan(it) => ("update_plan", it.needs(), Plan(it.id), WithinGrant, Adds::Nothing, Whole),
             Self::CreateCustomer(it) => ("create_customer", First, Customer(it.id), Allowed, Adds::Rows, Whole),
             Self::UpdateCustomer(it) => ("update_customer", First, Customer(it.id), Allowed, Adds::Nothing, Whole),
             Self::CreateLicense(it) => ("create_license", First, License(it.id), WithinGrant, Adds::Rows, Whole),
@@ -192,33 +190,33 @@ impl Command {
             Self::AllowUserToken(it) => ("allow_user_token", First, Person(it.person), Allowed, Adds::Nothing, Whole),
 
             Self::BeginEpochFrom(_) => ("begin_epoch_from", Epochs, Nothing, Allowed, Adds::Needed, Whole),
-            Self::SetExtraSeats { extra, .. } => ("set_extra_seats", ExtraSeats, License(extra.license), NO_EXTRA_SEATS, Adds::Needed, Whole),
+            Self::SetExtraSeats { extra, .. } => ("set_extra_seats", ExtraSeats, License(extra.license), WithinGrant, Adds::Needed, Whole),
             Self::EndExtraSeats { license } => ("end_extra_seats", ExtraSeats, License(*license), Allowed, Adds::Nothing, Whole),
             Self::ReplaceKey(it) => ("replace_key", KeyOverlap, License(it.license), Allowed, Adds::Needed, Whole),
             Self::EndPreviousKey { license } => ("end_previous_key", KeyOverlap, License(*license), Allowed, Adds::Nothing, Whole),
             Self::WriteDocuments(it) => ("write_documents", it.needs(), Nothing, Allowed, Adds::Documents(it), it.audit()),
-            Self::InstallGrant(it) => ("install_grant", Sites, Grant(it.serial), Allowed, Adds::Needed, Whole),
+            Self::InstallGrant(it) => ("install_grant", it.needs(), Grant(it.serial), Allowed, Adds::Needed, Whole),
             Self::Borrow(it) => ("borrow_seat", Borrowing, Seat(it.license), Allowed, Adds::Loan, Effects),
             Self::EndLoan { .. } => ("end_loan", Borrowing, Nothing, Allowed, Adds::Nothing, Effects),
 
             Self::UpdateProviderTrust { update, .. } => ("update_provider_trust", ProviderSettings, Provider(update.id), Allowed, Adds::Nothing, Parts),
             Self::AcquireWith(it) => (it.name(), it.needs(), Seat(it.who.seat().license), Allowed, Adds::Seat, Effects),
-            Self::SetPlan(it) => ("set_kind_of_seat", Activations, Plan(it.plan.id()), SET_BY_GRANT, Adds::Needed, Parts),
+            Self::SetPlan(it) => ("set_kind_of_seat", it.plan.needs().max(Activations), Plan(it.plan.id()), SET_BY_GRANT, Adds::Needed, Parts),
             Self::SetLicense(it) => ("set_license_dates", LicenseDates, License(it.license.id()), SET_BY_GRANT, it.license.adds(), Parts),
             Self::CheckPermit(it) => ("check_permit", Activations, Activation(it.license), Allowed, Adds::Needed, Quiet),
             Self::EndActivation(it) => ("end_activation", Activations, Activation(it.license), Allowed, Adds::Nothing, Effects),
             Self::ExtendTrial { license, .. } => ("extend_trial", Activations, Activation(*license), Allowed, Adds::Nothing, Whole),
-            Self::InstallGrantWith(it) => ("install_grant_with", GrantSettings, Grant(it.grant.serial), Allowed, Adds::Needed, Parts),
+            Self::InstallGrantWith(it) => ("install_grant_with", it.grant.needs().max(GrantSettings), Grant(it.grant.serial), Allowed, Adds::Needed, Parts),
             Self::RenewLicense { license, .. } => ("renew_license", Renewals, License(*license), WithinGrant, Adds::Nothing, Parts),
             Self::MoveLicense { license, .. } => ("move_license", LicenseMoves, License(*license), NO_MOVE, Adds::Nothing, Whole),
-            Self::SetPlanUnits(it) => ("set_plan_units", Units, Plan(it.plan.id()), SET_BY_GRANT, Adds::Needed, Parts),
-            Self::ChangeUnits(it) => ("change_units", Units, License(it.license), WithinGrant, Adds::Needed, Whole),
+            Self::SetPlanUnits(it) => ("set_plan_units", it.plan.needs().max(Units), Plan(it.plan.id()), SET_BY_GRANT, Adds::Needed, Parts),
+            Self::ChangeUnits(it) => ("change_units", it.change.needs(), License(it.license), WithinGrant, Adds::Needed, Whole),
             Self::SetRules { license, rules, .. } => ("set_rules", Feature::Rules, License(*license), Allowed, Adds::Rules(*license, rules), Parts),
             Self::KeepTicket { .. } => ("keep_ticket", Queue, Nothing, Allowed, Adds::Nothing, Quiet),
             Self::LeaveQueue { .. } => ("leave_queue", Queue, Nothing, Allowed, Adds::Nothing, Effects),
             Self::RestartTurns => ("restart_turns", Queue, Nothing, Allowed, Adds::Nothing, Effects),
             Self::BorrowWith(it) => ("borrow_seat_with", Units, Seat(it.borrow.license), Allowed, Adds::Loan, Effects),
-            Self::InstallGrantWithUnits(it) => ("install_grant_with_units", GrantSettings, Grant(it.grant.grant.serial), Allowed, Adds::Needed, Parts),
+            Self::InstallGrantWithUnits(it) => ("install_grant_with_units", it.grant.grant.needs().max(GrantSettings), Grant(it.grant.grant.serial), Allowed, Adds::Needed, Parts),
             Self::SetProvider(it) => ("set_provider_scope", ProviderSettings, Provider(it.id()), Allowed, Adds::Needed, Parts),
 
             Self::PutPlan(it) => ("set_plan_settings", it.needs(), Plan(it.plan.id()), SET_BY_GRANT, Adds::Needed, Parts),

@@ -56,6 +56,7 @@ macro_rules! tables {
             43 "closings" Closings since V4: seat::Closing(license: LicenseId, by: Seq) in sessions.closings;
             44 "returned_permits" ReturnedPermits since V4: activation::ReturnedPermits(license: LicenseId) in activations.returned;
             45 "erasures" Erasures since V4: erasure::Erasure(no: Seq) in erasures;
+            46 "session_computers" SessionComputers since V4: seat::SessionComputer(session: SessionNo) in machines.computers;
         }
     };
 }

@@ -10,7 +10,7 @@ use crate::outcome::Outcome;
 use crate::seat::EndCause;
 use crate::seat::laws::seats::seats_now;
 use crate::sharing::laws::holdings::is_beyond_granted_units;
-use crate::site::laws::holders;
+use crate::site::laws::{ends_beyond_grant, holders};
 
 /// NeverOversold: no seat is granted when the license's seats in use have reached its seats plus overage, and seats are
 /// granted one at a time. At a site, the same holds for all pools of an allotment together.
@@ -80,7 +80,7 @@ pub(crate) fn never_expired_early(step: Step<'_>) -> Verdict {
             (Some(EndCause::Revoked { .. }), Command::ReplaceKey(replace)) => {
                 (replace.license, replace.old) == (session.license, OldKey::EndsWithSessions)
             }
-            (Some(EndCause::Revoked { .. }), command) if command.installs_grant() => {
+            (Some(EndCause::Revoked { .. }), _) if ends_beyond_grant(step) => {
                 let allotment = step.after.site().and_then(|site| site.allotment_of(session.license));
                 let has_seat = activation.is_some_and(|row| !is_beyond_seats(step.after, row))
                     && is_usable(step.after, session.license);

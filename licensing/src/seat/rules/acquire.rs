@@ -41,6 +41,7 @@ impl Ledger {
             };
             return allowance.map(Outcome::Granted);
         }
+        self.note_groups(request);
         let outcome = match self.check_claim(request)? {
             Admitted::Seat(claim) => Outcome::Granted(self.take_seat(actor, request, claim)),
             Admitted::Share(claim, share) => Outcome::Granted(self.take_share(actor, request, claim, share)),
@@ -120,12 +121,15 @@ impl Ledger {
             request.user.map(|by_user| by_user.by_user),
             request.user.map(|by_user| by_user.by_user_and_fingerprint),
             request.by_address,
+            request.system_user.map(|it| it.by_name),
+            request.system_user.map(|it| it.by_name_and_fingerprint),
         ];
+        let with_name = request.system_user.and_then(|it| it.by_name_and_machine);
         let machine = self.machines.rows.get(session.no);
         let hardware = machine.map_or(session.holder, |machine| machine.hardware);
         let is_clone = machine
             .zip(request.mark)
-            .is_some_and(|(machine, mark)| !mark.includes(machine.mark));
+            .is_some_and(|(machine, mark)| !mark.includes(machine.mark) && with_name != Some(machine.mark));
         session.license == request.license
             && holders.contains(&Some(hardware))
             && !is_clone
@@ -195,16 +199,20 @@ impl Ledger {
             let session = self.sessions.live.get(*no);
             session.is_some_and(|session| session.license == request.license && session.holder == holder)
         };
-        Ok(Claim {
+        let claim = Claim {
             place,
             replaced: request.replaces.filter(|no| is_own(no) && self.loan(*no).is_none()),
-        })
+        };
+        if policy == HolderPolicy::SystemUser && request.system_user.is_some() {
+            self.check_computers(terms, request, claim)?;
+        }
+        Ok(claim)
     }
 
     /// Where a plan counts an acquire; `None` if it counts by something that no token verified.
     pub(crate) fn place(&self, policy: HolderPolicy, request: &SeatRequest<'_>) -> Option<Placement> {
         let hardware = request.holder(policy)?;
-        Some(match request.mark.and_then(|mark| mark.counted(policy)) {
+        Some(match request.counted_mark(policy) {
             Some(mark) => self.place_with_mark(request.license, hardware, mark),
             None => self.place_without_mark(request.license, hardware, request.replaces),
         })

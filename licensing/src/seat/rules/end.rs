@@ -21,6 +21,7 @@ impl Ledger {
             return;
         };
         self.identities.remove_user(license, no);
+        self.machines.computers.remove(no);
         let (at, now) = (self.meta.at, self.meta.session_time);
         let mut forget_at = now.after(REMEMBERED_FOR);
         let runs_on = session.grace_until > at && self.counts_on(actor, license, &cause);

@@ -65,6 +65,7 @@ const fn depends_on_sessions(rejection: &Rejection) -> bool {
         Rejection::SeatLimitReached { .. }
             | Rejection::GhostLimitReached { .. }
             | Rejection::HolderLimitReached { .. }
+            | Rejection::ComputerLimitReached { .. }
             | Rejection::UnitLimitReached { .. }
             | Rejection::RuleLimitReached { .. }
             | Rejection::UseTooLarge { .. }

@@ -46,6 +46,7 @@ impl Ledger {
         };
         self.sessions.add(session.clone(), ends_at);
         self.keep_mark(license, claim.place);
+        self.keep_computer(session.no, request);
         let in_use = self.sessions.seats(license);
         let terms = self.catalogue.known_terms(license);
         let activation = self.activations.of_holder(license, claim.place.holder);

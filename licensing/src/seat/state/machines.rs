@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::row::rows::Rows;
-use crate::seat::SessionMachine;
+use crate::seat::{SessionComputer, SessionMachine};
 
 /// Each row twice: under its hardware and under its mark.
 type Index = BTreeSet<(LicenseId, HolderKey, SessionNo)>;
@@ -13,6 +13,7 @@ type Index = BTreeSet<(LicenseId, HolderKey, SessionNo)>;
 #[derive(Debug, Default)]
 pub(crate) struct Machines {
     pub(crate) rows: Rows<SessionMachine>,
+    pub(crate) computers: Rows<SessionComputer>,
     live: Index,
     ghosts: Index,
 }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::activation::ForPermit;
 use crate::id::{FingerprintHash, HolderKey, LicenseId, SecretHash, SessionHash, SessionNo};
 use crate::people::User;
-use crate::seat::{ClientInfo, Mark};
+use crate::seat::{ClientInfo, Mark, SystemUser};
 use crate::sharing::{Counts, Facts};
 use crate::time::At;
 use crate::version::Feature;
@@ -49,6 +49,8 @@ pub enum Detail {
     MayWait,
     /// The key by which the API found the license. The acquire is refused if that key was replaced since.
     Key(SecretHash),
+    /// The account that runs the application.
+    SystemUser(SystemUser),
 }
 
 impl Detail {
@@ -61,6 +63,7 @@ impl Detail {
             Self::Facts(_) => Feature::Rules,
             Self::MayWait => Feature::Queue,
             Self::Key(_) => Feature::KeyCheck,
+            Self::SystemUser(_) => Feature::SystemUsers,
         }
     }
 }

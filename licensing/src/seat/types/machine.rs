@@ -6,7 +6,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::catalogue::HolderPolicy;
 use crate::id::{HolderKey, LicenseId, SessionNo};
 
 /// The holders that a request counts for if its mark takes the place of its fingerprint. They are keyed hashes under
@@ -22,20 +21,26 @@ pub struct Mark {
 }
 
 impl Mark {
-    /// The mark as a plan counts it; `None` if the machine is no part of the holder.
-    pub(crate) fn counted(&self, policy: HolderPolicy) -> Option<HolderKey> {
-        match policy {
-            HolderPolicy::Fingerprint => Some(self.by_machine),
-            HolderPolicy::FingerprintAndInstance => Some(self.by_instance.unwrap_or(self.by_machine)),
-            HolderPolicy::UserAndFingerprint => self.by_user_and_machine,
-            HolderPolicy::User | HolderPolicy::NamedUser => None,
-        }
-    }
-
     /// Whether any plan would count it as this key.
     pub(crate) fn includes(&self, key: HolderKey) -> bool {
         [Some(self.by_machine), self.by_instance, self.by_user_and_machine].contains(&Some(key))
     }
+}
+
+/// The holders that a request counts for if the plan counts the account name that its client claims.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SystemUser {
+    pub by_name: HolderKey,
+    pub by_name_and_fingerprint: HolderKey,
+    /// The same with the machine's mark, if it has one.
+    pub by_name_and_machine: Option<HolderKey>,
+}
+
+/// The mark of a live session whose holder is a system user, who may have several computers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionComputer {
+    pub session: SessionNo,
+    pub mark: HolderKey,
 }
 
 /// The machine of a session whose holder has a mark. The row stays while the session is live or has a ghost.

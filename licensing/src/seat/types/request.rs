@@ -6,7 +6,9 @@ use crate::activation::ForPermit;
 use crate::catalogue::HolderPolicy;
 use crate::id::{FingerprintHash, HolderKey, LicenseId, SecretHash, SessionHash, SessionNo};
 use crate::loan::{Borrow, BorrowWith, PutLoan};
-use crate::seat::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith, Acquirer, ClientInfo, Detail, Mark};
+use crate::seat::{
+    Acquire, AcquireByAddress, AcquireByUser, AcquireWith, Acquirer, ClientInfo, Detail, Mark, SystemUser,
+};
 use crate::sharing::{Counts, Facts};
 use crate::time::At;
 
@@ -32,6 +34,7 @@ pub(crate) struct SeatRequest<'a> {
     pub(crate) key: Option<&'a SecretHash>,
     /// The machine's mark, if it sent one.
     pub(crate) mark: Option<&'a Mark>,
+    pub(crate) system_user: Option<&'a SystemUser>,
     /// The machine's hardware, if its client takes permits.
     pub(crate) permit: Option<&'a ForPermit>,
     /// When the application's build was released, if it says so.
@@ -65,6 +68,7 @@ impl<'a> SeatRequest<'a> {
             client: None,
             key: None,
             mark: None,
+            system_user: None,
             permit: None,
             released: None,
             named: None,
@@ -84,6 +88,7 @@ impl<'a> SeatRequest<'a> {
                 Detail::Facts(facts) => self.facts = Some(facts),
                 Detail::MayWait => self.may_wait = true,
                 Detail::Key(key) => self.key = Some(key),
+                Detail::SystemUser(user) => self.system_user = Some(user),
             }
         }
         self
@@ -107,6 +112,25 @@ impl<'a> SeatRequest<'a> {
             HolderPolicy::User => self.user.map(|by_user| by_user.by_user),
             HolderPolicy::UserAndFingerprint => self.user.map(|by_user| by_user.by_user_and_fingerprint),
             HolderPolicy::NamedUser => self.by_address,
+            HolderPolicy::SystemUser => Some(self.system_user.map_or(self.by_fingerprint, |it| it.by_name)),
+            HolderPolicy::SystemUserAndFingerprint => Some(
+                self.system_user
+                    .map_or(self.by_fingerprint, |it| it.by_name_and_fingerprint),
+            ),
+        }
+    }
+
+    /// The mark as a plan counts it; `None` if there is none, or the machine is no part of the holder.
+    pub(crate) fn counted_mark(&self, policy: HolderPolicy) -> Option<HolderKey> {
+        let mark = self.mark?;
+        match (policy, self.system_user) {
+            (HolderPolicy::User | HolderPolicy::NamedUser, _) | (HolderPolicy::SystemUser, Some(_)) => None,
+            (HolderPolicy::FingerprintAndInstance, _) => Some(mark.by_instance.unwrap_or(mark.by_machine)),
+            (HolderPolicy::UserAndFingerprint, _) => mark.by_user_and_machine,
+            (HolderPolicy::SystemUserAndFingerprint, Some(user)) => user.by_name_and_machine,
+            (HolderPolicy::Fingerprint | HolderPolicy::SystemUser | HolderPolicy::SystemUserAndFingerprint, _) => {
+                Some(mark.by_machine)
+            }
         }
     }
 }

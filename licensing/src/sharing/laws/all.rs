@@ -3,7 +3,8 @@
 use crate::laws::broken::Verdict;
 use crate::laws::step::Step;
 use crate::sharing::laws::holdings::{
-    commitments_within_amount, ghosts_keep_their_units, maxima_hold, refusal_changes_no_count, units_never_oversold,
+    commitments_within_amount, ghosts_keep_their_units, maxima_hold, refusal_changes_no_count,
+    reservations_serve_their_own, units_never_oversold,
 };
 use crate::sharing::laws::queue::{
     first_ticket_not_overtaken, no_fitting_ticket_waits, set_aside_is_kept, tickets_keep_their_place,
@@ -15,6 +16,7 @@ pub(crate) fn check_sharing(step: Step<'_>) -> Verdict {
     ghosts_keep_their_units(step)?;
     units_never_oversold(step)?;
     commitments_within_amount(step)?;
+    reservations_serve_their_own(step)?;
     maxima_hold(step)?;
     tickets_keep_their_place(step)?;
     set_aside_is_kept(step)?;

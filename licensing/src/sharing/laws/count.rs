@@ -7,75 +7,9 @@ use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::ledger::Ledger;
 use crate::seat::Session;
 use crate::seat::laws::seats::seats_now;
+use crate::sharing::laws::sums::{Scope, Sums, Use};
 use crate::sharing::{Charge, Counter, Counting, Demand, Effect, Rule, RuleKey, Tenure, Ticket, Turn};
 use crate::version::Feature;
-
-/// What a use is counted in.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Scope {
-    Total(Counter),
-    Reserved(RuleKey),
-    /// A maximum, with the user, host or project if it is one for each.
-    Limited(RuleKey, Option<Arc<str>>),
-}
-
-/// Uses, or changes of uses.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Sums(pub(crate) BTreeMap<Scope, i64>);
-
-impl Sums {
-    pub(crate) fn of<'a>(uses: impl IntoIterator<Item = &'a Use>) -> Self {
-        let (mut sums, mut largest) = (Self::default(), BTreeMap::new());
-        for one in uses {
-            for charge in &one.charges {
-                let scopes = [
-                    charge.takes_amount().then(|| Scope::Total(charge.counter.clone())),
-                    charge.reserve.map(Scope::Reserved),
-                    charge.maximum.map(|rule| Scope::Limited(rule, None)),
-                    charge.each.clone().map(|(rule, of)| Scope::Limited(rule, Some(of))),
-                ];
-                for scope in scopes.into_iter().flatten() {
-                    let count = i64::from(charge.count);
-                    match charge.counting {
-                        Counting::Sum => *sums.0.entry(scope).or_default() += count,
-                        Counting::Largest => {
-                            let most = largest.entry((scope, one.holder)).or_insert(count);
-                            *most = count.max(*most);
-                        }
-                    }
-                }
-            }
-        }
-        for ((scope, _), count) in largest {
-            *sums.0.entry(scope).or_default() += count;
-        }
-        sums
-    }
-
-    pub(crate) fn get(&self, scope: &Scope) -> i64 {
-        self.0.get(scope).copied().unwrap_or(0)
-    }
-
-    pub(crate) fn total(&self, counter: &Counter) -> i64 {
-        self.get(&Scope::Total(counter.clone()))
-    }
-
-    /// The sum of these and of `other`, whose values are changed by `term` first.
-    pub(crate) fn with(mut self, other: &Self, term: impl Fn(i64) -> i64) -> Self {
-        for (scope, count) in &other.0 {
-            *self.0.entry(scope.clone()).or_default() += term(*count);
-        }
-        self
-    }
-}
-
-/// A session or a ghost.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Use {
-    pub(crate) holder: HolderKey,
-    pub(crate) charges: Vec<Charge>,
-    pub(crate) tenure: Tenure,
-}
 
 /// A request that may become a use.
 #[derive(Debug, Clone, Copy)]
@@ -117,6 +51,8 @@ pub(crate) struct Shares {
     pub(crate) tickets: Vec<Ticket>,
     /// Whether a holder's sessions let all its requests pass a saving, as before cluster version 4.
     holders_pass: bool,
+    /// Whether a session gets the reservation of its holder without matching it, as before cluster version 4.
+    inherits: bool,
 }
 
 impl Shares {
@@ -149,6 +85,7 @@ impl Shares {
             rules: rules.map(|(place, rule)| (rule.key(), (place, rule.clone()))).collect(),
             uses: uses(ledger, license),
             holders_pass: !ledger.supports(Feature::JobQueue),
+            inherits: !ledger.supports(Feature::SystemUsers),
             tickets,
         }
     }
@@ -158,7 +95,7 @@ impl Shares {
     }
 
     pub(crate) fn held(&self) -> Sums {
-        Sums::of(self.uses.values())
+        self.sums(self.uses.values())
     }
 
     /// The same license if no other pool of its site uses anything.
@@ -180,18 +117,78 @@ impl Shares {
             .iter_mut()
             .filter(|it| it.counting == Counting::Largest && it.takes_amount())
         {
-            let own = self.uses.values().filter(|one| one.holder == wish.holder);
-            let mut earlier = own.flat_map(|one| &one.charges);
-            let earlier = earlier.find(|it| it.counter == charge.counter && it.counting == Counting::Largest);
-            charge.reserve = earlier.map_or(charge.reserve, |earlier| earlier.reserve);
+            charge.reserve = self.reservation_for(wish.holder, charge);
         }
         let new = Use {
             holder: wish.holder,
             charges,
             tenure: Tenure::Session,
+            has_holding: true,
         };
         let staying = self.uses.iter().filter(|(no, _)| Some(**no) != wish.replaces);
-        Sums::of(staying.map(|(_, one)| one).chain([&new])).with(&self.held(), |count| -count)
+        let after = self.sums(staying.map(|(_, one)| one).chain([&new]));
+        after.with(&self.held(), |count| -count)
+    }
+
+    /// The sums of some uses, with their overlaps.
+    pub(crate) fn sums<'a>(&self, uses: impl Iterator<Item = &'a Use> + Clone) -> Sums {
+        let (mut sums, mut largest) = (Sums::of(uses.clone()), BTreeMap::<_, BTreeMap<_, i64>>::new());
+        for one in uses.filter(|one| one.has_holding) {
+            for charge in one
+                .charges
+                .iter()
+                .filter(|it| it.counting == Counting::Largest && it.takes_amount())
+            {
+                let rule = charge.reserve.filter(|rule| self.rules.contains_key(rule));
+                let most = largest
+                    .entry((&charge.counter, one.holder))
+                    .or_default()
+                    .entry(rule)
+                    .or_default();
+                *most = i64::from(charge.count).max(*most);
+            }
+        }
+        for ((counter, _), counts) in largest.into_iter().filter(|(_, counts)| counts.len() > 1) {
+            let overlap = counts.values().sum::<i64>() - counts.values().max().unwrap_or(&0);
+            *sums.0.entry(Scope::Overlap(counter.clone())).or_default() += overlap;
+        }
+        sums
+    }
+
+    /// The charges of a holder of which only the largest counts. A session without a holding counts only if all are such.
+    fn largest_of(&self, holder: HolderKey, counter: &Counter) -> Vec<&Charge> {
+        let of = |has_holding: bool| {
+            let own = self
+                .uses
+                .values()
+                .filter(move |one| (one.holder, one.has_holding) == (holder, has_holding));
+            let charges = own.flat_map(|one| &one.charges);
+            charges.filter(|it| it.counter == *counter && it.counting == Counting::Largest)
+        };
+        of(of(true).next().is_some()).collect()
+    }
+
+    /// The reservation under which a further charge of a holder counts, if only the largest does.
+    fn reservation_for(&self, holder: HolderKey, charge: &Charge) -> Option<RuleKey> {
+        let earlier = self.largest_of(holder, &charge.counter);
+        let has_holding = self.uses.values().any(|one| one.holder == holder && one.has_holding);
+        if let Some(first) = earlier.first().filter(|_| self.inherits || !has_holding) {
+            return first.reserve;
+        }
+        let largest = |rule| {
+            let under = earlier
+                .iter()
+                .filter(|it| it.reserve.filter(|it| self.rules.contains_key(it)) == rule);
+            under.map(|it| it.count).max().unwrap_or(0)
+        };
+        let reserved = self
+            .rules
+            .get(&charge.reserve?)
+            .and_then(|(_, rule)| rule.effect.count());
+        let is_covered = largest(None) > 0 && largest(None) >= charge.count.min(reserved.unwrap_or(0));
+        charge
+            .reserve
+            .filter(|_| !is_covered || largest(charge.reserve) >= charge.count)
     }
 
     /// What is held, and what is set aside for the ready tickets that `counts` selects.
@@ -201,7 +198,12 @@ impl Shares {
     }
 
     fn with_share(&self, sums: Sums, ticket: &Ticket) -> Sums {
-        sums.with(&self.growth(ticket.into()), |count| count.max(0))
+        let growth = self.growth(ticket.into());
+        let share = growth.0.iter().map(|(scope, count)| match scope {
+            Scope::Overlap(counter) => (growth.total(counter) + count).max(0) - growth.total(counter).max(0),
+            _ => (*count).max(0),
+        });
+        sums.with(&Sums(growth.0.keys().cloned().zip(share).collect()), |count| count)
     }
 
     /// The limits that a wish exceeds on top of `used`, and beside what is saved for a ticket.
@@ -233,12 +235,13 @@ impl Shares {
         let mut demand = wish.demand.unplaced();
         let (mut own, mut parts): (Vec<_>, Vec<_>) = demand.charges.iter_mut().partition(|it| it.takes_amount());
         for charge in &mut own {
-            let mut left = i64::from(charge.count);
+            let (mut left, earlier) = (i64::from(charge.count), self.largest_of(wish.holder, &charge.counter));
+            let preference = |key: RuleKey| (earlier.iter().any(|it| it.reserve == Some(key)), room(key));
             for part in parts.iter_mut().filter(|part| part.is_part_of(&charge.counter)) {
                 if charge.counting == Counting::Sum {
                     part.count = u32::try_from(part.reserve.map_or(0, room).min(left)).unwrap_or(0);
                     left -= i64::from(part.count);
-                } else if part.reserve.map(room) > charge.reserve.map(room) {
+                } else if part.reserve.map(preference) > charge.reserve.map(preference) {
                     charge.reserve = part.reserve;
                 }
             }
@@ -263,13 +266,13 @@ impl Shares {
                     let is_above = most.is_some_and(|most| *count > was.max(most.into()));
                     found.extend(is_above.then_some(Excess::Maximum(*key)));
                 }
-                Scope::Reserved(_) => {}
+                Scope::Reserved(_) | Scope::Overlap(_) => {}
             }
         }
         found
     }
 
-    /// The use outside reservations, plus for each reservation the larger of its use and its count.
+    /// The use outside reservations, plus for each reservation the larger of its use and its count. Overlaps count in each.
     fn commitment(&self, sums: &Sums, counter: &Counter) -> i64 {
         let unused = self.rules.iter().map(|(key, (_, rule))| match rule.effect {
             Effect::Reserve(count) if rule.counter == *counter => {
@@ -277,7 +280,7 @@ impl Shares {
             }
             _ => 0,
         });
-        sums.total(counter) + unused.sum::<i64>()
+        sums.total(counter) + sums.get(&Scope::Overlap(counter.clone())) + unused.sum::<i64>()
     }
 
     /// Whether a wish fits if only some uses stay.
@@ -338,6 +341,7 @@ fn uses(ledger: &Ledger, license: LicenseId) -> BTreeMap<SessionNo, Use> {
             holder: row.holder,
             charges: row.demand.charges.clone(),
             tenure: row.tenure,
+            has_holding: true,
         };
         (row.session, one)
     });
@@ -353,6 +357,7 @@ pub(crate) fn plain_seat(holder: HolderKey, tenure: Tenure) -> Use {
         holder,
         charges: vec![seat],
         tenure,
+        has_holding: false,
     }
 }
 

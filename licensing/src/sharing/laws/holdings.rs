@@ -9,8 +9,11 @@ use crate::laws::step::Step;
 use crate::ledger::Ledger;
 use crate::outcome::{Allowance, Outcome};
 use crate::seat::EndCause;
-use crate::sharing::laws::count::{Excess, Shares, Sums, Use, amounts, granted, plain_seat, used_by_pools};
+use crate::sharing::laws::count::{Excess, Shares, amounts, granted, plain_seat, used_by_pools};
+use crate::sharing::laws::sums::{Sums, Use};
 use crate::sharing::{Charge, Counter, Tenure};
+use crate::site::laws::{ended_additions, ends_beyond_grant};
+use crate::version::Feature;
 
 /// UnitsNeverOversold: no command raises the use of a unit above its amount. Only a grant adds a use, and no use
 /// changes while its session lives.
@@ -44,6 +47,28 @@ pub(crate) fn commitments_within_amount(step: Step<'_>) -> Verdict {
     require_none("CommitmentsWithinAmount", step, |excess| {
         matches!(excess, Excess::Commitment(_))
     })
+}
+
+/// ReservationsServeTheirOwn: from version 4, a new session counts only under reservations that its request matches.
+pub(crate) fn reservations_serve_their_own(step: Step<'_>) -> Verdict {
+    let (after, request) = (step.after, step.proposal.command.seat_request());
+    let row = new_grant(step).and_then(|grant| after.holding(grant.session));
+    let Some((row, request)) = row.zip(request).filter(|_| after.supports(Feature::SystemUsers)) else {
+        return Ok(());
+    };
+    let asked = after.demand(after.catalogue.known_terms(row.license), &request);
+    let matched: Vec<_> = asked
+        .into_iter()
+        .flatten()
+        .flat_map(|it| it.charges)
+        .map(|it| it.reserve)
+        .collect();
+    let is_own = |charge: &Charge| charge.reserve.is_none() || matched.contains(&charge.reserve);
+    require(
+        "ReservationsServeTheirOwn",
+        row.demand.charges.iter().all(is_own),
+        || format!("{row:?}"),
+    )
 }
 
 /// MaximaHold: no grant raises the use under a rule above that rule's maximum.
@@ -90,7 +115,7 @@ pub(crate) fn ghosts_keep_their_units(step: Step<'_>) -> Verdict {
             Command::RevokeSession { session, .. } => {
                 is_revoked && session == no && after.is_staff(step.proposal.actor)
             }
-            command if command.installs_grant() => true,
+            _ if ends_beyond_grant(step) => true,
             _ => replaced(step) == Some(*no),
         };
         let is_lawful = match (after.holding(*no), until) {
@@ -142,9 +167,11 @@ pub(crate) fn units_within_grant(ledger: &Ledger) -> Verdict {
                 .map(|(_, has)| has)
                 .sum();
             let (taken, most) = (used.total(counter), granted(ledger, first, counter));
+            let ended = ended_additions(ledger, allotment).filter_map(|it| it.units.get(counter.name()));
+            let running_on: i64 = ended.map(|count| i64::from(*count)).sum();
             require(
                 "WithinGrant",
-                *counter == Counter::Seats || has.max(taken) <= most,
+                *counter == Counter::Seats || (has <= most && taken <= most + running_on),
                 || format!("the pools have {has} and use {taken} of {most} {counter}"),
             )?;
         }
@@ -156,6 +183,14 @@ pub(crate) fn units_within_grant(ledger: &Ledger) -> Verdict {
 /// a loan, only loans count. If seats were too few as well, the sessions that stayed for their units are not known.
 pub(crate) fn is_beyond_granted_units(step: Step<'_>, license: LicenseId, no: SessionNo) -> bool {
     let allotment = step.after.site().and_then(|site| site.allotment_of(license));
+    // Several purchases can end in one tick, so it is not known which sessions stayed at first.
+    if let Some(allotment) = allotment.filter(|_| step.proposal.command == Command::Tick) {
+        let before = allotment.pools.iter().filter_map(|pool| step.before.shares.get(pool));
+        let used = before.fold(Sums::default(), |all, it| all.with(&it.held(), |count| count));
+        let mut units = use_before(step, license, no).into_iter().flat_map(|it| &it.charges);
+        return allotment.sum(|pool| step.before.seats.get(&pool).map_or(0, |seats| seats.in_use)) > allotment.limit
+            || units.any(|it| !it.is_of_seat() && used.total(&it.counter) > granted(step.after, license, &it.counter));
+    }
     let (Some(allotment), Some(ended)) = (allotment, use_before(step, license, no)) else {
         return false;
     };
@@ -222,7 +257,7 @@ fn require_none(law: &'static str, step: Step<'_>, is_of_kind: impl Fn(&Excess) 
         old
     });
     let others = shares.uses.iter().filter(|(no, _)| **no != row.session);
-    let before = Sums::of(others.map(|(_, one)| one).chain(&old));
+    let before = shares.sums(others.map(|(_, one)| one).chain(&old));
     let excess = shares.exceeded(&before, &shares.held()).into_iter().find(is_of_kind);
     require(law, excess.is_none(), || {
         format!("session {} exceeds {excess:?} of {shares:?}", row.session)

@@ -168,6 +168,12 @@ pub(crate) fn tickets_left(step: Step<'_>) -> usize {
     left.count()
 }
 
+/// Whether a granted request had a ticket, and its queue was served before the grant.
+pub(crate) fn may_have_lost_its_ticket(step: Step<'_>) -> bool {
+    let mut tickets = step.before.shares.values().flat_map(|shares| &shares.tickets);
+    tickets.any(|ticket| is_taken(step, ticket) && !is_quiet(step, ticket.license))
+}
+
 /// The ticket whose saving a request must leave. `own` is the request's ticket.
 pub(crate) fn binding_saver<'a>(
     shares: &'a Shares,

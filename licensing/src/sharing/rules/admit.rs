@@ -284,7 +284,7 @@ impl Ledger {
             }
             charges => charges?,
         };
-        let ruling = ruling(Some(rules), self.combines_rules(license), facts, &charges);
+        let ruling = ruling(self, license, Some(rules), facts, &charges);
         let verdict = ruled(named.clone(), charges, facts, &ruling, None).and_then(|demand| {
             let candidate = Candidate {
                 holder: HolderKey::from_bytes([0; 16]),

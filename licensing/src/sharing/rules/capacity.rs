@@ -6,7 +6,8 @@
 //! | set aside | for tickets whose turn has come. It may never be taken, so it covers no other request of its holder |
 //! | used | held or set aside |
 //! | saved | for the blocking ticket, which does not fit yet |
-//! | committed | used, plus the unused part of the reservations, plus what is saved outside them |
+//! | overlap | where only a holder's largest use counts, what its sessions under different reservations share |
+//! | committed | used, plus the overlap, the unused part of the reservations, and what is saved outside them |
 //! | free | the license's amount less what is committed: what a request without a reservation can get |
 
 use std::cell::RefCell;
@@ -16,8 +17,9 @@ use crate::catalogue::Terms;
 use crate::id::{HolderKey, SessionNo};
 use crate::ledger::Ledger;
 use crate::sharing::state::rulebooks::{Limit, Rulebook};
-use crate::sharing::state::tallies::{Bucket, Tallies};
+use crate::sharing::state::tallies::{Bucket, Tallies, largest_by_reservation};
 use crate::sharing::{Charge, Counter, Counting, Demand, Level, RuleKey, Tenure, Ticket};
+use crate::version::Feature;
 
 /// A demand with its holder.
 #[derive(Debug, Clone, Copy)]
@@ -70,7 +72,7 @@ pub(crate) struct Capacity<'a> {
     amounts: ByCounter,
     /// What is set aside, beyond what is held.
     aside: BTreeMap<Bucket, i64>,
-    /// The unused part of each counter's reservations.
+    /// The unused part of each counter's reservations, plus its overlap.
     unused: ByCounter,
 }
 
@@ -155,7 +157,12 @@ impl<'a> Capacity<'a> {
             let charge = self.resolved(candidate.holder, charge);
             let total = Bucket::Total(charge.counter.clone());
             // What a swap only moves into a reservation is still used outside it.
-            let mut left = self.growth(candidate, &charge, &total).max(0);
+            let (used, mut left) = self.shares(candidate, &charge);
+            let overlap = left - used;
+            if overlap != 0 {
+                let kept = self.kept(&charge.counter) + overlap;
+                self.unused.0.get_mut().insert(charge.counter.clone(), kept);
+            }
             for bucket in Bucket::maxima_of(&charge).chain(charge.takes_amount().then_some(total)) {
                 let growth = self.growth(candidate, &charge, &bucket).max(0);
                 *self.aside.entry(bucket).or_default() += growth;
@@ -195,16 +202,69 @@ impl<'a> Capacity<'a> {
         }
     }
 
-    /// The charge as it is counted. Where only a holder's largest use counts, all its sessions use the same
-    /// reservation: otherwise one count could fill two of them.
+    /// The charge as it is counted. Where only a holder's largest use counts, it needs no reservation if the holder already
+    /// has as much without one. Before cluster version 4, it has the reservation of the holder's earlier sessions.
     pub(crate) fn resolved(&self, holder: HolderKey, charge: &Charge) -> Charge {
         let mut charge = charge.clone();
-        if charge.counting == Counting::Largest {
-            let earlier = self.held.share(&Bucket::Total(charge.counter.clone()), holder).first();
-            let has_plain_seat = || charge.counter == Counter::Seats && self.is_seated(holder);
-            charge.reserve = earlier.map_or_else(|| charge.reserve.filter(|_| !has_plain_seat()), |(_, rule)| *rule);
+        if charge.counting == Counting::Sum {
+            return charge;
         }
+        let share = self.held.share(&Bucket::Total(charge.counter.clone()), holder);
+        let has_plain_seat = || charge.counter == Counter::Seats && self.is_seated(holder);
+        let is_useful = |rule: &RuleKey| {
+            let largest = |under| {
+                share
+                    .iter()
+                    .rfind(|it| self.current(it.1) == under)
+                    .map_or(0, |it| it.0)
+            };
+            let (outside, reserved) = (largest(None), self.limit(*rule).map_or(0, |limit| limit.count));
+            outside == 0 || outside < charge.count.min(reserved) || largest(Some(*rule)) >= charge.count
+        };
+        charge.reserve = match share.first() {
+            None => charge.reserve.filter(|_| !has_plain_seat()),
+            Some(_) if self.ledger.supports(Feature::SystemUsers) => charge.reserve.filter(is_useful),
+            Some((_, rule)) => *rule,
+        };
         charge
+    }
+
+    /// A charge's reservation, unless its rule was removed.
+    fn current(&self, rule: Option<RuleKey>) -> Option<RuleKey> {
+        rule.filter(|rule| self.limit(*rule).is_some())
+    }
+
+    /// The overlap of one holder's charges. It is committed, so that no reservation serves those who do not match it.
+    ///
+    /// The boss has a reserved seat, and starts on a shared host. A student who starts there too uses no further seat, but
+    /// needs a free one: the host keeps its seat when the boss leaves.
+    fn overlap(&self, charges: impl Iterator<Item = (u32, Option<RuleKey>)>) -> i64 {
+        let stored = largest_by_reservation(charges).into_iter();
+        let largest = largest_by_reservation(stored.map(|(count, rule)| (count, self.current(rule))));
+        let counts = || largest.iter().map(|(count, _)| i64::from(*count));
+        counts().sum::<i64>() - counts().max().unwrap_or(0)
+    }
+
+    /// By how much a grant of a resolved charge changes the overlap.
+    pub(super) fn growth_of_overlap(&self, candidate: Candidate<'_>, charge: &Charge) -> i64 {
+        if !self.book.reservations.contains_key(&charge.counter) {
+            return 0;
+        }
+        let total = Bucket::Total(charge.counter.clone());
+        let share = self.held.share(&total, candidate.holder).iter().copied();
+        let entry =
+            |it: &Charge| (it.counting == Counting::Largest && total.counts(it)).then_some((it.count, it.reserve));
+        let mut leaving = self.leaving(candidate).iter().find_map(entry);
+        let staying = share
+            .clone()
+            .filter(|it| leaving.take_if(|leaving| leaving == it).is_none());
+        self.overlap(staying.chain(entry(charge))) - self.overlap(share)
+    }
+
+    /// What a resolved charge needs beside the session that it replaces: more use, and more use with its overlap.
+    fn shares(&self, candidate: Candidate<'_>, charge: &Charge) -> (i64, i64) {
+        let used = self.growth(candidate, charge, &Bucket::Total(charge.counter.clone()));
+        (used.max(0), (used + self.growth_of_overlap(candidate, charge)).max(0))
     }
 
     /// By how much a grant changes the use of a bucket. A plan can change how it counts a unit while sessions run, so the
@@ -249,7 +309,7 @@ impl<'a> Capacity<'a> {
             return Saved::default();
         };
         let charge = self.resolved(blocking.holder, charge);
-        let count = self.growth(blocking, &charge, &Bucket::Total(counter.clone())).max(0);
+        let (_, count) = self.shares(blocking, &charge);
         let mut left = count;
         let cover = |(rule, part): (RuleKey, &Charge)| {
             let covered = left.min(part.count.into()).min(self.unused_of(rule, 0));
@@ -261,12 +321,17 @@ impl<'a> Capacity<'a> {
     }
 
     pub(super) fn commitment(&self, counter: &Counter, saved: &Saved) -> i64 {
-        let unused = self.unused.get(counter, || {
-            let reservations = self.book.reservations.get(counter).into_iter().flatten();
-            reservations.map(|rule| self.unused_of(*rule, 0)).sum()
-        });
         let uncovered = saved.count - saved.covered.iter().map(|(_, count)| count).sum::<i64>();
-        self.used(&Bucket::Total(counter.clone())) + unused + uncovered
+        self.used(&Bucket::Total(counter.clone())) + self.kept(counter) + uncovered
+    }
+
+    /// What the reservations of a counter keep beyond its use.
+    fn kept(&self, counter: &Counter) -> i64 {
+        self.unused.get(counter, || {
+            let reservations = self.book.reservations.get(counter).into_iter().flatten();
+            let overlaps = self.held.mixed(counter).map(|it| self.overlap(it.iter().copied()));
+            reservations.map(|rule| self.unused_of(*rule, 0)).chain(overlaps).sum()
+        })
     }
 
     /// The unused part of a reservation if `more` of it were used.

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use crate::catalogue::Terms;
+use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::seat::SeatRequest;
 use crate::sharing::{
-    COUNT_MAX, Charge, Counter, Counting, Counts, Demand, Effect, Facts, GROUPS_MAX, NAME_FORM, NAMES_MAX, Requester,
-    Rules, Ruling, UnitLimits, UnitTerms, is_simple_name, is_unit_name,
+    COUNT_MAX, Charge, Counter, Counting, Counts, Demand, Effect, Facts, GROUPS_MAX, NAME_FORM, NAMES_MAX,
+    REMOVED_USERS, Requester, Rules, Ruling, UnitLimits, UnitTerms, is_simple_name, is_unit_name,
 };
 use crate::time::Span;
 use crate::validate::{self, invalid};
@@ -27,17 +28,27 @@ impl Ledger {
             && self.sharing.queues.len(license) == 0
             && !request.may_wait
             && request.named.is_none()
-            && request.facts.is_none_or(|facts| facts.project.is_none());
+            && request.facts.is_none_or(|facts| {
+                facts.project.is_none() && (facts.system_user.is_none() || !self.keeps_system_users(license))
+            });
         if is_plain {
             return Ok(None);
         }
         let unknown = Facts::default();
         let facts = request.facts.unwrap_or(&unknown);
         let charges = self.charges(terms, request.named)?;
-        let ruling = ruling(rules, self.combines_rules(license), facts, &charges);
+        let ruling = ruling(self, license, rules, facts, &charges);
         let named = request.named.cloned().unwrap_or_default();
         let loan = request.loan.map(|loan| loan.until.since(self.meta.at));
         ruled(named, charges, facts, &ruling, loan).map(Some)
+    }
+
+    /// Whether even plain seats of a license are stored with their system user: at a site, and where seats are counted by it.
+    pub fn keeps_system_users(&self, license: LicenseId) -> bool {
+        let keeps = |terms: Terms<'_>| {
+            terms.activation.is_none() && (self.site().is_some() || terms.plan.terms.holder.counts_system_users())
+        };
+        self.supports(Feature::SystemUsers) && self.catalogue.terms(license).is_some_and(keeps)
     }
 
     /// Costs and amounts both stop at the largest number, so a cost that has reached it would seem to fit.
@@ -108,10 +119,17 @@ pub(crate) fn check_no_use(named: Option<&Counts>) -> Result<(), Rejection> {
     }
 }
 
-pub(crate) fn ruling<'a>(rules: Option<&'a Rules>, combine: bool, facts: &Facts, charges: &[Charge]) -> Ruling<'a> {
+pub(crate) fn ruling<'a>(
+    ledger: &Ledger,
+    license: LicenseId,
+    rules: Option<&'a Rules>,
+    facts: &Facts,
+    charges: &[Charge],
+) -> Ruling<'a> {
     let uses = |counter: &Counter| charges.iter().any(|charge| charge.counter.name() == counter.name());
+    let certain = ledger.supports(Feature::RuleSettings).then_some(REMOVED_USERS);
     rules
-        .map(|rules| rules.ruling(facts, combine, uses))
+        .map(|rules| rules.ruling(facts, ledger.combines_rules(license), certain, uses))
         .unwrap_or_default()
 }
 

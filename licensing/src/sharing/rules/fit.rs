@@ -138,7 +138,8 @@ impl Capacity<'_> {
     fn check_amount(&self, candidate: Candidate<'_>, charge: &Charge, saved: &Saved) -> Result<(), Rejection> {
         let (counter, total) = (&charge.counter, Bucket::Total(charge.counter.clone()));
         let more_used = self.growth(candidate, charge, &total);
-        let more_committed = more_used + self.growth_of_unused(candidate, charge, saved);
+        let more_committed =
+            more_used + self.growth_of_overlap(candidate, charge) + self.growth_of_unused(candidate, charge, saved);
         // After a reduction, more than the amount may be taken. A swap that takes no more still fits.
         let fits = |now: i64, more: i64| more <= 0 || now + more <= self.amount(counter);
         if fits(self.used(&total), more_used) && fits(self.commitment(counter, saved), more_committed) {

@@ -1,7 +1,7 @@
 //! Divides a request among the reservations that it may use. There are several only if the rules combine.
 //!
 //! Rob has a reservation of 1 core, and his host one of 3. His job of 6 takes 1, then 3, and 2 of what is free. Where only
-//! a holder's largest use counts, a request takes the one reservation with the most room.
+//! a holder's largest use counts, a request takes one reservation: one that its holder uses, or else that with the most room.
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -29,7 +29,9 @@ impl Capacity<'_> {
                 )
             };
             if charge.counting == Counting::Largest {
-                placed.charges[place].reserve = asked.reservations(counter).min_by_key(|rule| Reverse(room(*rule)));
+                let is_used = |rule| !self.held.share(&Bucket::Rule(rule), candidate.holder).is_empty();
+                let preference = |rule: &RuleKey| Reverse((is_used(*rule), room(*rule)));
+                placed.charges[place].reserve = asked.reservations(counter).min_by_key(preference);
                 continue;
             }
             let mut left = charge.count;

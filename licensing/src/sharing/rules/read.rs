@@ -28,9 +28,9 @@ impl Ledger {
         self.plan_settings(plan).units.as_ref()
     }
 
-    /// The units of a license's plan, if it has any.
+    /// The units of a license, if it has any: those of its plan, and those that only it has.
     pub fn unit_terms_of(&self, license: LicenseId) -> Option<&UnitTerms> {
-        self.unit_terms(self.license(license)?.plan)
+        self.catalogue.settings_for(self.license(license)?).units.as_ref()
     }
 
     /// The rules of a license, if they were ever set.
@@ -172,6 +172,11 @@ impl Ledger {
     /// The number of tickets of a license.
     pub fn waiting(&self, license: LicenseId) -> u32 {
         self.sharing.queues.len(license)
+    }
+
+    /// The same without those whose client has stopped asking.
+    pub fn asking(&self, license: LicenseId) -> u32 {
+        self.waiting(license) - self.sharing.queues.missed(license)
     }
 
     /// The licenses with tickets.

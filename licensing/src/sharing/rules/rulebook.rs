@@ -102,7 +102,7 @@ impl Ledger {
         validate_size(rules)?;
         let groups = validate_groups(rules)?;
         let none = UnitTerms::default();
-        let units = self.unit_terms(plan).unwrap_or(&none);
+        let units = self.unit_terms_of(license).unwrap_or(&none);
         let (mut decided, mut reserved, mut keys) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
         let accepted = self.accepted_reservations(license);
         for (place, rule) in rules.rules.iter().enumerate() {

@@ -1,12 +1,12 @@
 //! Keeps the units of a site's pools within its grant. The granted amounts are those of the allotment's plan, and the
 //! pools divide them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::actor::Actor;
-use crate::catalogue::{LicenseStatus, Terms};
-use crate::command::Command;
+use crate::catalogue::{LicenseSetting, LicenseStatus, Terms};
+use crate::command::{AtSite, Command};
 use crate::id::{LicenseId, PlanId};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
@@ -15,6 +15,7 @@ use crate::seat::EndCause;
 use crate::sharing::state::tallies::{Bucket, Tallies};
 use crate::sharing::{ChangeUnits, Counter, Tenure, UnitChange};
 use crate::site::{Allotment, NOT_GRANTED};
+use crate::version::Feature;
 
 impl Ledger {
     /// What the other pools of an allotment do not use of a unit. A pool that was reduced or revoked keeps its sessions,
@@ -34,27 +35,54 @@ impl Ledger {
 
     /// Rejects a change that gives the pools more than the grant.
     pub(crate) fn check_pool_units(&self, allotment: &Allotment, change: &ChangeUnits) -> Result<(), Rejection> {
-        let UnitChange::Own(amounts) = &change.change else {
-            return Err(not_allowed(
-                "the grant of a site has no additions; change the amount of the pool instead",
-            ));
+        let pool = change.license;
+        let added = |unit: &Arc<str>| {
+            let additions = self.current_units(pool).additions.into_iter();
+            additions
+                .filter(|it| it.unit == *unit)
+                .map(|it| it.count)
+                .fold(0, u32::saturating_add)
         };
-        let terms = self.unit_terms(allotment.plan);
-        for (unit, amount) in amounts
-            .iter()
-            .filter(|(unit, _)| terms.is_some_and(|it| it.units.contains_key(*unit)))
-        {
-            let (granted, others) = (
-                self.granted(allotment.plan, unit),
-                self.pooled_beside(allotment, change.license, unit),
-            );
-            let most = granted.saturating_sub(others);
-            if amount.unwrap_or(granted) > most {
-                return Err(not_allowed(&format!(
-                    "the grant allows {granted} {unit} and other pools have {others}, so this pool can have at most \
-                     {most}; reduce another pool, or ask the vendor for more"
-                )));
-            }
+        match &change.change {
+            UnitChange::Own(amounts) => amounts.iter().try_for_each(|(unit, amount)| {
+                let own = amount.unwrap_or_else(|| self.granted(allotment.plan, unit));
+                self.check_pool_amount(allotment, pool, unit, own.saturating_add(added(unit)))
+            }),
+            _ if !self.supports(Feature::WholeGrants) => Err(not_allowed(
+                "the grant of a site has no additions; change the amount of the pool instead",
+            )),
+            UnitChange::Add { unit, count, .. } => self.check_pool_amount(
+                allotment,
+                pool,
+                unit,
+                self.pooled_units(pool, unit).saturating_add(*count),
+            ),
+            UnitChange::EndAddition(_) => Ok(()),
+            UnitChange::Define(_) => Err(not_allowed(AtSite::SET_BY_GRANT)),
+        }
+    }
+
+    /// A name that the grant lacks is rejected later, with the names that it has.
+    fn check_pool_amount(
+        &self,
+        allotment: &Allotment,
+        pool: LicenseId,
+        unit: &Arc<str>,
+        amount: u32,
+    ) -> Result<(), Rejection> {
+        let is_known = self
+            .unit_terms(allotment.plan)
+            .is_some_and(|it| it.units.contains_key(unit));
+        let (granted, others) = (
+            self.granted(allotment.plan, unit),
+            self.pooled_beside(allotment, pool, unit),
+        );
+        let most = granted.saturating_sub(others);
+        if is_known && amount > most {
+            return Err(not_allowed(&format!(
+                "the grant allows {granted} {unit} and other pools have {others}, so this pool can have at most \
+                 {most}; reduce another pool, or ask the vendor for more"
+            )));
         }
         Ok(())
     }
@@ -79,33 +107,59 @@ impl Ledger {
 
     /// Fits the amounts and the sessions of an allotment's pools into its units.
     pub(crate) fn fit_units(&mut self, allotment: &Allotment) {
-        let terms = self.unit_terms(allotment.plan).into_iter();
-        let names: Vec<_> = terms.flat_map(|terms| terms.units.keys().cloned()).collect();
         for pool in &allotment.pools {
             let mut row = self.current_units(*pool);
-            row.additions.clear();
+            row.additions.retain(|_| self.supports(Feature::WholeGrants));
             self.put_units(row);
+            if !self.own_units(*pool).is_empty() {
+                self.change_license_settings(*pool, &[LicenseSetting::OwnUnits(None)]);
+            }
         }
-        for name in &names {
+        self.shrink_pool_units(allotment);
+        self.end_units_beyond(allotment);
+    }
+
+    /// Reduces what the pools have of each unit to the grant: first their additions, then all in proportion.
+    pub(crate) fn shrink_pool_units(&mut self, allotment: &Allotment) {
+        let terms = self.unit_terms(allotment.plan).into_iter();
+        for name in terms.flat_map(|terms| terms.units.keys().cloned()).collect::<Vec<_>>() {
+            let granted = self.granted(allotment.plan, &name);
+            let is_beyond = |ledger: &Self| allotment.sum(|pool| ledger.pooled_units(pool, &name)) > granted;
+            if !is_beyond(self) {
+                continue;
+            }
+            let rows = allotment.pools.iter().map(|pool| self.current_units(*pool));
+            let mut additions = BTreeSet::new();
+            for row in rows {
+                let of_unit = row.additions.iter().filter(|it| it.unit == name);
+                additions.extend(of_unit.map(|it| (it.until, row.license, it.no)));
+            }
+            for (_, pool, no) in additions {
+                if is_beyond(self) {
+                    self.change_units_for_grant(pool, UnitChange::EndAddition(no));
+                }
+            }
             let pools = allotment
                 .pools
                 .iter()
-                .map(|pool| (*pool, self.pooled_units(*pool, name)));
-            for (license, share) in Allotment::reduced_shares(pools.collect(), self.granted(allotment.plan, name)) {
-                let change = UnitChange::Own([(Arc::clone(name), Some(share))].into());
-                self.run_for_grant(&Command::ChangeUnits(Box::new(ChangeUnits {
-                    license,
-                    if_version: None,
-                    change,
-                })));
+                .map(|pool| (*pool, self.pooled_units(*pool, &name)));
+            for (pool, share) in Allotment::reduced_shares(pools.collect(), granted) {
+                self.change_units_for_grant(pool, UnitChange::Own([(Arc::clone(&name), Some(share))].into()));
             }
         }
-        self.end_units_beyond(allotment);
+    }
+
+    fn change_units_for_grant(&mut self, license: LicenseId, change: UnitChange) {
+        self.run_for_grant(&Command::ChangeUnits(Box::new(ChangeUnits {
+            license,
+            if_version: None,
+            change,
+        })));
     }
 
     /// Ends the sessions and ghosts whose units exceed the grant. Loans stay first, then the oldest sessions. A ghost
     /// must fit too, because a new session can take over its units.
-    fn end_units_beyond(&mut self, allotment: &Allotment) {
+    pub(crate) fn end_units_beyond(&mut self, allotment: &Allotment) {
         let holdings = allotment.pools.iter().flat_map(|pool| self.holdings_of(*pool));
         let mut holdings: Vec<_> = holdings.collect();
         holdings.sort_by_key(|it| (it.tenure != Tenure::Loan, it.tenure != Tenure::Session, it.session));

@@ -9,6 +9,7 @@ use crate::reject::not_found;
 use crate::seat::SeatRequest;
 use crate::sharing::rules::admit::Share;
 use crate::sharing::{Departure, Rules, TURN, Ticket, Turn};
+use crate::version::Feature;
 
 impl Ledger {
     /// Gives an acquire a ticket, or updates the one that it has.
@@ -100,10 +101,19 @@ impl Ledger {
         Outcome::Done
     }
 
-    /// Ends a ticket for its client. Ending it again changes nothing and is not an error.
+    /// Ends a ticket for its client or an admin. Ending it again changes nothing and is not an error.
     pub(crate) fn leave_queue(&mut self, actor: Actor, no: TicketNo) -> Outcome {
         let by_this = self.settled_ticket(no).is_some();
-        self.end_ticket(actor, no, Departure::GaveUp);
+        let is_by_admin = actor != Actor::Client && self.supports(Feature::JobQueue);
+        self.end_ticket(
+            actor,
+            no,
+            if is_by_admin {
+                Departure::Ended
+            } else {
+                Departure::GaveUp
+            },
+        );
         Outcome::Released { by_this }
     }
 

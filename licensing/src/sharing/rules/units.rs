@@ -1,14 +1,17 @@
 //! Checks the units of plans, and sets the amounts of licenses. No change ends a session: its cost was fixed at its grant.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::catalogue::{License, LicenseSetting};
 use crate::id::{AdditionNo, LicenseId};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{check_version, not_allowed};
 use crate::sharing::rules::demand::{listed, validate_counts, validate_name};
 use crate::sharing::{
-    ADDITIONS_MAX, Addition, COUNT_MAX, ChangeUnits, Counts, LicenseUnits, UNITS_MAX, UnitChange, UnitLimits, UnitTerms,
+    ADDITIONS_MAX, Addition, COUNT_MAX, ChangeUnits, Counts, LicenseUnits, UNITS_MAX, Unit, UnitChange, UnitLimits,
+    UnitTerms, Units,
 };
 
 use crate::validate::{self, invalid};
@@ -95,7 +98,7 @@ impl Ledger {
     pub(crate) fn change_units(&mut self, change: &ChangeUnits) -> Result<Outcome, Rejection> {
         let license = self.standing_license(change.license)?;
         check_version(Kind::License, change.if_version, license.version)?;
-        let terms = self.unit_terms(license.plan).cloned().unwrap_or_default();
+        let terms = self.unit_terms_of(license.id).cloned().unwrap_or_default();
         let mut row = self.current_units(license.id);
         match &change.change {
             UnitChange::Own(amounts) => {
@@ -130,9 +133,50 @@ impl Ledger {
                     .ok_or_else(|| invalid("id", "the license has no such addition, or it has ended".to_owned()))?;
                 row.additions.remove(place);
             }
+            UnitChange::Define(units) => {
+                self.define_units(&license, units)?;
+                // An amount or an addition from an earlier unit of this name must not count again.
+                row.own.retain(|name, _| !units.contains_key(name));
+                row.additions.retain(|it| {
+                    let change = units.get(&it.unit);
+                    change.is_none_or(|unit| unit.is_some() && terms.units.contains_key(&it.unit))
+                });
+            }
         }
         self.put_units(row);
         Ok(self.change_license(license))
+    }
+
+    /// Changes the units that only this license has.
+    fn define_units(&mut self, license: &License, changes: &BTreeMap<Arc<str>, Option<Unit>>) -> Result<(), Rejection> {
+        let refuse = |problem: String| Err(invalid("units", problem));
+        let (plan, mut own) = (self.plan_settings(license.plan), self.own_units(license.id));
+        for (name, unit) in changes {
+            validate_name("units", name, UnitLimits::Many)?;
+            let is_new = own.remove(name).is_none();
+            match (unit, &plan.units) {
+                (None, _) if is_new => return refuse(format!("`{name}` is no unit that only this license has")),
+                (Some(_), None) => return refuse("the plan counts only seats; give it a unit first".to_owned()),
+                (Some(_), Some(terms)) if is_new && terms.names().any(|known| known == &**name) => {
+                    return refuse(format!("the plan has `{name}`; set the license's own amount instead"));
+                }
+                _ => own.extend(unit.map(|unit| (Arc::clone(name), unit))),
+            }
+        }
+        if changes.values().any(Option::is_some) {
+            validate::optional(plan.with_units(&own).units.as_ref(), |all| {
+                all.validate(UnitLimits::Many)
+            })?;
+        }
+        let own = (!own.is_empty()).then(|| Arc::new(own));
+        self.change_license_settings(license.id, &[LicenseSetting::OwnUnits(own)]);
+        Ok(())
+    }
+
+    /// The units that a license has beside those of its plan.
+    pub fn own_units(&self, license: LicenseId) -> Units {
+        let own = self.catalogue.settings.of_license(license).own_units;
+        own.map(Arc::unwrap_or_clone).unwrap_or_default()
     }
 
     /// A license's own amounts, and its additions that have not ended.

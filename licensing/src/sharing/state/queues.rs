@@ -35,6 +35,7 @@ struct Queue {
     due: BTreeSet<(SessionTime, TicketNo)>,
     ready: BTreeSet<Rank>,
     saving: BTreeSet<TicketNo>,
+    missed: u32,
     /// The sums that its tickets are counted in, and those of the ready ones.
     sums: u32,
     ready_sums: u32,
@@ -100,6 +101,11 @@ impl Queues {
     pub(crate) fn position(&self, ticket: &Ticket) -> u32 {
         let ahead = |queue: &Queue| queue.order.partition_point(|rank| *rank < ticket.rank());
         count(self.queue(ticket.license).map_or(0, ahead) + 1)
+    }
+
+    /// How many tickets of a license get no turn until their clients ask again.
+    pub(crate) fn missed(&self, license: LicenseId) -> u32 {
+        self.queue(license).map_or(0, |queue| queue.missed)
     }
 
     /// The ticket of all licenses that has been due the longest.
@@ -179,6 +185,7 @@ impl Index {
         queue
             .order
             .insert(queue.order.partition_point(|other| *other < rank), rank);
+        queue.missed += u32::from(ticket.turn == Turn::Missed);
         queue.sums += sums(ticket);
         queue.ready_sums += sums(ticket) * u32::from(ticket.is_ready());
         self.footprint.add(ticket.license, ticket.demand.bytes());
@@ -198,6 +205,7 @@ impl Index {
         if let Ok(place) = queue.order.binary_search(&ticket.rank()) {
             queue.order.remove(place);
         }
+        queue.missed -= u32::from(ticket.turn == Turn::Missed);
         queue.sums -= sums(ticket);
         queue.ready_sums -= sums(ticket) * u32::from(ticket.is_ready());
         self.footprint.remove(ticket.license, ticket.demand.bytes());

@@ -53,6 +53,8 @@ type Share = Vec<(u32, Option<RuleKey>)>;
 struct Tally {
     used: u64,
     shares: BTreeMap<HolderKey, Share>,
+    /// The holders whose charges have different reservations, with the largest under each.
+    mixed: BTreeMap<HolderKey, Share>,
 }
 
 /// The use of all buckets of a license.
@@ -72,6 +74,12 @@ impl Tallies {
         share.map_or(&[], Vec::as_slice)
     }
 
+    /// The holders that use a counter under different reservations, each with its largest charge under each.
+    pub(crate) fn mixed(&self, counter: &Counter) -> impl Iterator<Item = &Share> {
+        let tally = self.0.get(&Bucket::Total(counter.clone()));
+        tally.into_iter().flat_map(|tally| tally.mixed.values())
+    }
+
     pub(crate) fn add(&mut self, holder: HolderKey, charge: &Charge) {
         for bucket in Bucket::of(charge) {
             let tally = self.0.entry(bucket).or_default();
@@ -81,7 +89,9 @@ impl Tallies {
                     let (share, entry) = (tally.shares.entry(holder).or_default(), (charge.count, charge.reserve));
                     let before = largest(share);
                     share.insert(share.partition_point(|other| *other < entry), entry);
-                    largest(share) - before
+                    let growth = largest(share) - before;
+                    tally.note_mixed(holder, charge);
+                    growth
                 }
             });
         }
@@ -116,8 +126,39 @@ impl Tally {
         if share.is_empty() {
             self.shares.remove(&holder);
         }
+        self.note_mixed(holder, charge);
         before - after
     }
+
+    /// Updates `mixed` after a charge was added or removed.
+    fn note_mixed(&mut self, holder: HolderKey, charge: &Charge) {
+        let share = self.shares.get(&holder).map_or(&[][..], Vec::as_slice);
+        // The others were alike, and one of the two ends is not the new charge.
+        let is_alike = share
+            .first()
+            .into_iter()
+            .chain(share.last())
+            .all(|(_, rule)| *rule == charge.reserve);
+        if is_alike && !self.mixed.contains_key(&holder) {
+            return;
+        }
+        match largest_by_reservation(share.iter().copied()) {
+            largest if largest.len() > 1 => self.mixed.insert(holder, largest),
+            _ => self.mixed.remove(&holder),
+        };
+    }
+}
+
+/// The largest of some charges under each reservation, and under none.
+pub(crate) fn largest_by_reservation(charges: impl Iterator<Item = (u32, Option<RuleKey>)>) -> Share {
+    let mut largest = Share::new();
+    for (count, rule) in charges {
+        match largest.iter_mut().find(|(_, own)| *own == rule) {
+            Some((most, _)) => *most = count.max(*most),
+            None => largest.push((count, rule)),
+        }
+    }
+    largest
 }
 
 fn largest(share: &Share) -> u32 {

@@ -6,8 +6,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::id::{AdditionNo, LicenseId};
-use crate::sharing::Rules;
+use crate::sharing::{Rules, Unit};
 use crate::time::At;
+use crate::version::Feature;
 
 /// Replace the rules of a license, with their settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,4 +75,15 @@ pub enum UnitChange {
     Add { unit: Arc<str>, count: u32, until: At },
     /// End an addition before its date.
     EndAddition(AdditionNo),
+    /// Give the license units that its plan lacks; `None` takes one away.
+    Define(BTreeMap<Arc<str>, Option<Unit>>),
+}
+
+impl UnitChange {
+    pub(crate) const fn needs(&self) -> Feature {
+        match self {
+            Self::Own(_) | Self::Add { .. } | Self::EndAddition(_) => Feature::Units,
+            Self::Define(_) => Feature::OwnUnits,
+        }
+    }
 }

@@ -105,6 +105,8 @@ pub enum Departure {
     Lapsed,
     /// After a change of the license it can never be served.
     Refused,
+    /// An admin ended it.
+    Ended,
 }
 
 /// What a ticket waits for.

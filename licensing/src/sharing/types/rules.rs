@@ -20,6 +20,9 @@ pub const GROUPS_MAX: usize = 200;
 pub const SUBJECTS_MAX: usize = 5_000;
 /// The maximum size of their texts.
 pub const TEXT_BYTES_MAX: usize = 128 << 10;
+/// The group that, from cluster version 4, has no request only because a fact is missing. So a rule can deny its members
+/// and nobody else.
+pub const REMOVED_USERS: &str = "usher.removed-users";
 /// The highest priority. The lowest is its negative.
 pub const PRIORITY_MAX: i8 = 100;
 
@@ -193,10 +196,20 @@ pub struct Ruling<'a> {
 }
 
 impl Rules {
-    /// The rules that decide for a request. `uses` says whether it uses a counter.
-    pub fn ruling(&self, facts: &Facts, combine: bool, uses: impl Fn(&Counter) -> bool) -> Ruling<'_> {
+    /// The rules that decide for a request. `uses` says whether it uses a counter, and `certain` names a group
+    /// whose members are never in doubt.
+    pub(crate) fn ruling(
+        &self,
+        facts: &Facts,
+        combine: bool,
+        certain: Option<&str>,
+        uses: impl Fn(&Counter) -> bool,
+    ) -> Ruling<'_> {
         let in_group = |group: &Group| match &group.members {
-            Some(members) => facts.is_any(members, combine, |_| Match::No),
+            Some(members) => match facts.is_any(members, combine, |_| Match::No) {
+                Match::Unknown if certain == Some(&*group.name) => Match::No,
+                answer => answer,
+            },
             None => Match::of(facts.groups.as_ref(), |claimed| claimed.contains(&group.name)),
         };
         let groups: BTreeMap<&str, Match> = self.groups.iter().map(|it| (&*it.name, in_group(it))).collect();

@@ -69,6 +69,9 @@ pub struct Unit {
     pub counting: Counting,
 }
 
+/// Units by name.
+pub type Units = BTreeMap<Arc<str>, Unit>;
+
 /// A counted feature: a name for so many of a unit.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CountedFeature {
@@ -79,7 +82,7 @@ pub struct CountedFeature {
 /// The units of a plan. The default is none.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnitTerms {
-    pub units: BTreeMap<Arc<str>, Unit>,
+    pub units: Units,
     pub features: BTreeMap<Arc<str>, CountedFeature>,
     /// What a request is charged if it names nothing; `None` if it is refused.
     pub default_use: Option<Counts>,

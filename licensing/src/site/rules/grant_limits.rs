@@ -8,6 +8,7 @@ use crate::outcome::Rejection;
 use crate::reject::not_allowed;
 use crate::site::{Allotment, POOLS_MAX, Site};
 use crate::time::At;
+use crate::version::Feature;
 
 type Checked = Result<(), Rejection>;
 
@@ -53,6 +54,12 @@ impl Ledger {
                 license, expires_at, ..
             } => check_end(covering(*license)?, Some(*expires_at)),
             Command::ChangeUnits(change) => self.check_pool_units(covering(change.license)?, change),
+            Command::SetExtraSeats { extra, .. } => {
+                let problem = "the grant of a site has no extra seats; change the seats of the pool instead";
+                require(self.supports(Feature::WholeGrants), problem)?;
+                let own = self.license(extra.license).and_then(|pool| pool.seats);
+                self.check_pool_seats(covering(extra.license)?, extra.license, own, extra.seats)
+            }
             Command::ReinstateLicense { license } => covering(*license).map(drop),
             _ => Err(not_allowed(AtSite::SET_BY_GRANT)),
         }
@@ -65,7 +72,7 @@ impl Ledger {
         let too_many = format!("a license of the grant can have at most {POOLS_MAX} pools; use an existing one");
         require(allotment.pools.len() < POOLS_MAX, &too_many)?;
         check_end(allotment, create.expires_at.or(Some(allotment.ends_at)))?;
-        self.check_pool_seats(allotment, create.id, create.seats)
+        self.check_pool_seats(allotment, create.id, create.seats, 0)
     }
 
     fn check_changed_pool(&self, allotment: &Allotment, update: &UpdateLicense) -> Checked {
@@ -77,14 +84,15 @@ impl Ledger {
             update.entitlements.as_ref().is_none_or(Entitlements::is_empty),
             AtSite::SET_BY_GRANT,
         )?;
-        update
-            .seats
-            .map_or(Ok(()), |seats| self.check_pool_seats(allotment, update.id, seats))
+        let extra = self.extra_seats(update.id).map_or(0, |extra| extra.seats);
+        update.seats.map_or(Ok(()), |seats| {
+            self.check_pool_seats(allotment, update.id, seats, extra)
+        })
     }
 
-    fn check_pool_seats(&self, allotment: &Allotment, pool: LicenseId, seats: Option<u32>) -> Checked {
+    fn check_pool_seats(&self, allotment: &Allotment, pool: LicenseId, seats: Option<u32>, extra: u32) -> Checked {
         let plan = self.plan(allotment.plan);
-        let seats = plan.map_or(0, |plan| SeatLimit::new(&plan.terms, seats, 0).seats());
+        let seats = plan.map_or(0, |plan| SeatLimit::new(&plan.terms, seats, extra).seats());
         let others = allotment.sum(|other| if other == pool { 0 } else { self.pooled_seats(other) });
         let current = self.catalogue.terms(pool).map_or(0, |terms| terms.seats());
         let (limit, most) = (allotment.limit, allotment.limit.saturating_sub(others).max(current));

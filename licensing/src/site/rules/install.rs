@@ -18,13 +18,14 @@ use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
 use crate::reject::not_allowed;
 use crate::seat::EndCause;
-use crate::site::{Allotment, GrantedLicense, GrantedTerms, NOT_GRANTED, Named, PutGrant, Site};
+use crate::site::{Allotment, GrantedAddition, GrantedLicense, GrantedTerms, NOT_GRANTED, Named, PutGrant, Site};
 use crate::time::At;
 use crate::validate;
+use crate::version::Feature;
 
 impl GrantedTerms {
     /// Rejects terms that a site could not install.
-    pub fn validate(&self) -> Result<(), Rejection> {
+    pub fn validate(&self, limits: TokenLimits) -> Result<(), Rejection> {
         let Self {
             product, plan, terms, ..
         } = self;
@@ -33,10 +34,10 @@ impl GrantedTerms {
         validate::key_prefix(&self.key_prefix)?;
         validate::code(&plan.code)?;
         validate::text("name", &plan.name)?;
-        validate::terms(terms, TokenLimits::SMALL)?;
+        validate::terms(terms, limits)?;
         validate::license_dates(At::default(), Some(self.ends_at))?;
         validate::token_text(
-            TokenLimits::SMALL,
+            limits,
             product.code.len() + plan.code.len(),
             validate::plan_bytes(&terms.entitlements),
             0,
@@ -57,6 +58,12 @@ impl GrantedLicense {
         {
             return Err(not_allowed("trials and endless permits cannot be granted to a site"));
         }
+        if settings.additions.len() > GrantedAddition::MAX {
+            let most = GrantedAddition::MAX;
+            return Err(not_allowed(&format!(
+                "a granted license can have at most {most} different ends"
+            )));
+        }
         settings.check_terms(self.plan_terms())
     }
 }
@@ -74,8 +81,13 @@ impl Ledger {
         }
         // Nothing is rejected from here on. Without the row, the old grant does not restrict the changes.
         let old = self.site.remove(());
-        let mut allotments: Vec<Allotment> = grant.licenses.iter().map(|it| self.allot(&it.terms)).collect();
-        for (allotment, granted) in allotments.iter().zip(&grant.licenses) {
+        let granted: Vec<_> = grant
+            .licenses
+            .iter()
+            .map(|it| it.clone().with_additions(self.meta.at))
+            .collect();
+        let mut allotments: Vec<Allotment> = granted.iter().map(|it| self.allot(&it.terms)).collect();
+        for (allotment, granted) in allotments.iter().zip(&granted) {
             // The units follow when the pools are known.
             let units = self.unit_terms(allotment.plan).cloned();
             self.put_plan_settings(
@@ -88,9 +100,11 @@ impl Ledger {
         }
         let licenses: Vec<License> = self.licenses(None).cloned().collect();
         for license in licenses {
-            self.run_for_grant(&Command::EndExtraSeats { license: license.id });
             let former = old.as_ref().and_then(|old| old.allotment_of(license.id));
-            match self.place_of(&license, former, &allotments) {
+            if former.is_none() || is_revoked(&license) || !self.supports(Feature::WholeGrants) {
+                self.run_for_grant(&Command::EndExtraSeats { license: license.id });
+            }
+            match self.place_of(&license, old.as_ref(), &allotments) {
                 Some(place) => {
                     // An end before that of the old grant was chosen by the site. A pool that the old grant left out
                     // has the end of a still older one.
@@ -100,7 +114,7 @@ impl Ledger {
                 None => self.exclude(license.id),
             }
         }
-        for (allotment, granted) in allotments.iter().zip(&grant.licenses) {
+        for (allotment, granted) in allotments.iter().zip(&granted) {
             self.shrink_pools(allotment);
             self.put_plan_settings(allotment.plan, granted.settings.clone());
             // Units come first, because the sessions that they end free seats.
@@ -108,11 +122,13 @@ impl Ledger {
             self.end_seats_beyond(allotment.limit, &allotment.pools);
         }
         self.touch_queues(None);
+        let pools: Vec<_> = allotments.iter().flat_map(|it| &it.pools).copied().collect();
         self.site.put(Site {
             serial: grant.serial,
             file: Arc::clone(&grant.file),
             allotments,
         });
+        pools.into_iter().for_each(|pool| self.free_with_permits(pool));
         Ok(Outcome::Changed { version: grant.serial })
     }
 
@@ -123,9 +139,14 @@ impl Ledger {
                 grant.serial, site.serial
             )));
         }
+        let limits = if self.supports(Feature::WholeGrants) {
+            TokenLimits::LARGE
+        } else {
+            TokenLimits::SMALL
+        };
         let all = || grant.licenses.iter().map(|license| &license.terms);
         for (place, granted) in all().enumerate() {
-            granted.validate()?;
+            granted.validate(limits)?;
             let GrantedTerms { id, product, plan, .. } = granted;
             let repeats = |other: &GrantedTerms| {
                 other.id == *id
@@ -192,10 +213,16 @@ impl Ledger {
             key_prefix,
             renewal_url: None,
         }));
+        let PlanTerms { seats, overage_max, .. } = granted.terms;
+        let is_unlimited = seats == validate::SEATS_MAX && self.supports(Feature::WholeGrants);
         Allotment {
             id: granted.id,
             plan: self.put_granted_plan(product, granted),
-            limit: granted.terms.seats.saturating_add(granted.terms.overage_max),
+            limit: if is_unlimited {
+                u32::MAX
+            } else {
+                seats.saturating_add(overage_max)
+            },
             ends_at: granted.ends_at,
             pools: BTreeSet::new(),
         }
@@ -217,6 +244,12 @@ impl Ledger {
             }));
             return id;
         };
+        let id = plan.id;
+        self.set_granted_terms(plan, terms);
+        id
+    }
+
+    pub(super) fn set_granted_terms(&mut self, plan: Plan, terms: PlanTerms) {
         let (id, version) = (plan.id, plan.version + 1);
         if plan.terms != terms {
             // Running the command could fail because of entitlements that the licenses are about to lose.
@@ -232,20 +265,29 @@ impl Ledger {
                 terms: Some(terms),
             }));
         }
-        id
     }
 
     /// A pool follows the vendor's license, even to another plan of its product. Other licenses are placed by their plan.
-    fn place_of(&self, license: &License, former: Option<&Allotment>, allotments: &[Allotment]) -> Option<usize> {
+    ///
+    /// Purchases of one plan are granted under the id of the first. If that one moves, a pool stays with the larger part.
+    fn place_of(&self, license: &License, old: Option<&Site>, allotments: &[Allotment]) -> Option<usize> {
         // A revoked pool counts as long as machines may run on its seats.
         if is_revoked(license) && !self.may_be_running(license.id) {
             return None;
         }
+        let former = old.and_then(|old| old.allotment_of(license.id));
         let product = |plan| self.plan(plan).map(|plan| plan.product);
         let follows =
             |new: &Allotment| former.is_some_and(|old| old.id == new.id && product(old.plan) == product(new.plan));
         let by_plan = || allotments.iter().position(|new| new.plan == license.plan);
-        allotments.iter().position(follows).or_else(by_plan)
+        let moved = allotments.iter().position(follows);
+        let is_larger_part = |place: &usize| {
+            let (part, mut known) = (&allotments[*place], old.into_iter().flat_map(|old| &old.allotments));
+            self.supports(Feature::WholeGrants)
+                && known.all(|old| old.id != part.id)
+                && moved.is_some_and(|moved| allotments[moved].limit < part.limit)
+        };
+        by_plan().filter(is_larger_part).or(moved).or_else(by_plan)
     }
 
     fn exclude(&mut self, license: LicenseId) {
@@ -290,12 +332,21 @@ impl Ledger {
         }
     }
 
-    /// Reduces the pools in proportion to their seats, if they have more than the allotment.
-    fn shrink_pools(&mut self, allotment: &Allotment) {
-        let seats_of = |pool: &LicenseId| (*pool, self.catalogue.known_terms(*pool).seats());
-        let stands = |pool: &&LicenseId| !self.license(**pool).is_some_and(is_revoked);
-        let pools = allotment.pools.iter().filter(stands).map(seats_of).collect();
-        for (pool, share) in Allotment::reduced_shares(pools, allotment.limit) {
+    /// Reduces the pools if they have more seats than the allotment: first their extra seats, then all in proportion.
+    pub(super) fn shrink_pools(&mut self, allotment: &Allotment) {
+        let reductions = |ledger: &Self| {
+            let seats_of = |pool: &LicenseId| (*pool, ledger.catalogue.known_terms(*pool).seats());
+            let stands = |pool: &&LicenseId| !ledger.license(**pool).is_some_and(is_revoked);
+            let pools = allotment.pools.iter().filter(stands).map(seats_of).collect();
+            Allotment::reduced_shares(pools, allotment.limit)
+        };
+        let extras = allotment.pools.iter().filter_map(|pool| self.extra_seats(*pool));
+        for (_, license) in extras.map(|it| (it.until, it.license)).collect::<BTreeSet<_>>() {
+            if !reductions(self).is_empty() {
+                self.run_for_grant(&Command::EndExtraSeats { license });
+            }
+        }
+        for (pool, share) in reductions(self) {
             self.run_for_grant(&Command::UpdateLicense(UpdateLicense {
                 seats: Some(Some(share)),
                 ..unchanged(pool)
@@ -305,7 +356,7 @@ impl Ledger {
 
     /// Ends the sessions of all holders except the `limit` who came first. Heartbeats would keep them forever.
     /// Loans have priority, because their machines cannot be stopped. So have the activations that keep their seats.
-    fn end_seats_beyond(&mut self, limit: u32, pools: &BTreeSet<LicenseId>) {
+    pub(super) fn end_seats_beyond(&mut self, limit: u32, pools: &BTreeSet<LicenseId>) {
         let within_seats = |pool: &LicenseId| {
             let terms = self.catalogue.known_terms(*pool);
             let seats = if is_revoked(terms.license) { 0 } else { terms.limit() };

@@ -23,8 +23,8 @@ pub struct PutGrant {
 
 impl PutGrant {
     pub(crate) fn needs(&self) -> Feature {
-        let settings = self.licenses.iter().map(|license| license.settings.needs());
-        settings.fold(Feature::SettingLists, Ord::max)
+        let licenses = self.licenses.iter().map(GrantedLicense::needs);
+        licenses.fold(Feature::SettingLists, Ord::max)
     }
 
     pub(crate) fn without_settings(&self) -> InstallGrant {
@@ -40,7 +40,8 @@ impl PutGrant {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GrantedLicense {
     pub terms: GrantedTerms,
-    /// They become the settings of its plan at the site. Its units are those of all pools together.
+    /// They become the settings of its plan at the site. Its units are those of all pools together. Its additions come
+    /// on top of the seats and units.
     pub settings: PlanSettings,
 }
 
@@ -48,6 +49,11 @@ impl GrantedLicense {
     /// The terms for all pools together.
     pub fn plan_terms(&self) -> &PlanTerms {
         &self.terms.terms
+    }
+
+    /// The newest feature among its terms and settings.
+    pub fn needs(&self) -> Feature {
+        self.settings.needs().max(self.plan_terms().needs())
     }
 }
 
@@ -83,6 +89,13 @@ pub struct InstallGrant {
     pub serial: u32,
     pub file: Arc<str>,
     pub licenses: Vec<GrantedTerms>,
+}
+
+impl InstallGrant {
+    pub(crate) fn needs(&self) -> Feature {
+        let licenses = self.licenses.iter().map(|license| license.terms.needs());
+        licenses.fold(Feature::Sites, Ord::max)
+    }
 }
 
 /// The shape of a [`PutGrant`] with activations or an end of updates in version 3.

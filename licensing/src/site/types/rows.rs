@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::document::Collection;
 use crate::id::{LicenseId, PlanId};
+use crate::sharing::Counts;
 use crate::time::At;
 
 /// The maximum number of pools of an allotment. Each acquire adds up their seats in use.
@@ -40,12 +41,29 @@ pub struct Allotment {
     pub id: LicenseId,
     /// The plan with the granted terms. It has no overage, because each pool would get it.
     pub plan: PlanId,
-    /// The seats of all pools together, including the granted overage.
+    /// The seats of all pools together, including the granted overage; `u32::MAX` if each pool has unlimited seats.
     pub limit: u32,
     /// When it ends.
     pub ends_at: At,
     /// Its pools. Revoked ones stay until a grant finds them without seats in use and ghosts.
     pub pools: BTreeSet<LicenseId>,
+}
+
+/// Seats and units that a granted license has until a date.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GrantedAddition {
+    pub until: At,
+    pub seats: u32,
+    pub units: Counts,
+    /// Whether it includes a whole license. The sessions beyond what is left then end with it.
+    pub is_purchase: bool,
+    /// Whether it was taken from the plan. Its sessions may run on until the next grant.
+    pub has_ended: bool,
+}
+
+impl GrantedAddition {
+    /// The maximum number for one granted license.
+    pub const MAX: usize = 256;
 }
 
 impl Allotment {

@@ -11,7 +11,10 @@ use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use licensing::row::Row;
 use licensing::seat::{Acquire, Acquirer, Detail};
-use licensing::site::{GrantedExtras, GrantedTerms, InstallGrant, InstallGrantWith, InstallGrantWithUnits, Named};
+use licensing::site::{
+    GrantedAddition, GrantedExtras, GrantedTerms, InstallGrant, InstallGrantWith, InstallGrantWithUnits, Named,
+    PutGrant,
+};
 use licensing::write::Write;
 
 use super::{World, bytes, change_terms, default_terms, hash, named};
@@ -46,11 +49,13 @@ impl World {
         self.ask_for_permit(words, Acquirer::Machine(ask).with(vec![Detail::Permit(permit)]))
     }
 
-    /// `check MACHINE`
+    /// `check MACHINE [of LICENSE]`
     pub(super) fn check(&mut self, words: &Words) -> Vec<String> {
         let machine = words.plain(1);
         let check = CheckPermit {
-            license: self.latest(),
+            license: words
+                .after("of")
+                .map_or_else(|| self.latest(), |name| LicenseId::from_bytes(bytes(name))),
             presented: self.kept.permits[machine],
             hardware: hardware(machine),
             fingerprint: Part::of(HolderKey::from_bytes(bytes(machine))),
@@ -105,6 +110,18 @@ impl World {
             }],
         };
         let command = match super::sharing::unit_terms(words) {
+            units if words.value("more-until").is_some() => {
+                let mut put = PutGrant::from(&with);
+                put.licenses[0].settings.units = units;
+                put.licenses[0].settings.additions = vec![GrantedAddition {
+                    until: date(words.value("more-until").unwrap(), self.now).unwrap(),
+                    seats: words.number("more-seats").unwrap_or(0),
+                    units: super::sharing::counts(words.value("more")),
+                    is_purchase: words.value("more-is") == Some("purchase"),
+                    has_ended: false,
+                }];
+                put.into()
+            }
             Some(units) => Command::InstallGrantWithUnits(Box::new(InstallGrantWithUnits {
                 grant: with,
                 units: [(id, units)].into(),
@@ -156,10 +173,13 @@ fn hardware(machine: &str) -> Hardware {
 
 /// The word `activation`, with `trial=` and `moves=`.
 fn kind(words: &Words) -> Option<ActivationTerms> {
+    let (usual, offline_for) = (ActivationTerms::default(), words.value("offline-for").map(span));
     words.has("activation").then(|| ActivationTerms {
+        offline_for: offline_for.or(usual.offline_for),
+        check_every: offline_for.map_or(usual.check_every, |_| span("1s")),
         trial: words.value("trial").map(span),
         moves: words.number("moves"),
-        ..ActivationTerms::default()
+        ..usual
     })
 }
 

@@ -25,7 +25,7 @@ use licensing::loan::Borrow;
 use licensing::outcome::{Allowance, Applied, Outcome, Rejection};
 use licensing::people::User;
 use licensing::seat::{
-    Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail, EndCause, Mark, SessionState,
+    Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail, EndCause, Mark, SessionState, SystemUser,
 };
 use licensing::time::{At, Span};
 use sha2::{Digest as _, Sha256};
@@ -262,7 +262,13 @@ impl World {
         };
         let command = match words.value("borrow") {
             Some(until) => sharing::with_use(borrow(ask, date(until, self.now).unwrap(), words), words),
-            None => by(ask, words).with(mark(words).into_iter().chain(sharing::details(words)).collect()),
+            None => by(ask, words).with(
+                mark(words)
+                    .into_iter()
+                    .chain(account(words))
+                    .chain(sharing::details(words))
+                    .collect(),
+            ),
         };
         let outcome = self.propose(Actor::Client, words, command);
         if let (Some(name), Outcome::Granted(allowance)) = (words.after("as"), &outcome) {
@@ -499,6 +505,7 @@ impl World {
                 reference: optional(words.value("reference")),
             }),
             "plan" => sharing::with_units(activations::with_kind(self.plan(words), words), words),
+            "own-unit" => self.own_unit(words),
             "add-units" => self.add_units(words),
             "rule" | "patience" => self.set_rules(words),
             "license" => activations::with_dates(self.create_license(words), words),
@@ -697,6 +704,18 @@ fn mark(words: &Words) -> Option<Detail> {
     }))
 }
 
+/// The system user, from `account=`.
+fn account(words: &Words) -> Option<Detail> {
+    let name = words.value("account")?;
+    Some(Detail::SystemUser(SystemUser {
+        by_name: named(&format!("account {name}")),
+        by_name_and_fingerprint: named(&format!("account {name} on {}", words.plain(1))),
+        by_name_and_machine: words
+            .value("mark")
+            .map(|mark| named(&format!("account {name} mark {mark}"))),
+    }))
+}
+
 /// The holder that a name stands for, of any length.
 fn named(name: &str) -> HolderKey {
     HolderKey::from_bytes(hash(name)[..16].try_into().unwrap())
@@ -811,6 +830,8 @@ fn change_terms(terms: &mut PlanTerms, words: &Words) {
         Some("instance") => HolderPolicy::FingerprintAndInstance,
         Some("user") => HolderPolicy::User,
         Some("user-and-fingerprint") => HolderPolicy::UserAndFingerprint,
+        Some("system-user") => HolderPolicy::SystemUser,
+        Some("system-user-and-fingerprint") => HolderPolicy::SystemUserAndFingerprint,
         Some("named") => HolderPolicy::NamedUser,
         Some(other) => panic!("no holder policy {other}"),
         None => terms.holder,

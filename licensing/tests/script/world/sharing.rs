@@ -82,6 +82,22 @@ impl World {
         )]
     }
 
+    /// `own-unit UNIT amount=N` for the license's amount, and with `further` for a unit that its plan lacks.
+    pub(super) fn own_unit(&self, words: &Words) -> Command {
+        let (name, amount) = (words.plain(1).into(), words.number("amount"));
+        let change = if words.has("further") {
+            let counting = Counting::Sum;
+            UnitChange::Define([(name, amount.map(|amount| Unit { amount, counting }))].into())
+        } else {
+            UnitChange::Own([(name, amount)].into())
+        };
+        Command::ChangeUnits(Box::new(ChangeUnits {
+            license: self.latest(),
+            if_version: None,
+            change,
+        }))
+    }
+
     /// `add-units UNIT count=N until=DATE`
     pub(super) fn add_units(&self, words: &Words) -> Command {
         Command::ChangeUnits(Box::new(ChangeUnits {
@@ -132,7 +148,7 @@ fn rule(words: &Words) -> Rule {
 }
 
 /// Counts such as `cores:16,solver:1`.
-fn counts(text: Option<&str>) -> Counts {
+pub(super) fn counts(text: Option<&str>) -> Counts {
     let pairs = text.into_iter().flat_map(|text| text.split(','));
     let pairs = pairs.map(|pair| pair.split_once(':').unwrap());
     pairs

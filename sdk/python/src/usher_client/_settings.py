@@ -34,7 +34,7 @@ from ._store import default_directory
 from ._system_files import system_directory
 from ._tls import Authorities
 from ._trust import Roots
-from ._use import Use, read_use, system_user
+from ._use import Use, account_name, read_use, system_user
 from ._user_token import UserToken
 from ._variables import (
     INSTANCE_VARIABLES,
@@ -97,13 +97,15 @@ class Settings:
     @property
     def headers(self) -> Dict[str, str]:
         """What an acquire says in headers, which earlier servers ignore."""
+        account = account_name() or ""
         stated = {
             **self.machine.parts.headers,
             "Usher-Product": quote(shown(self.license.product or ""), safe=""),
             "Usher-From-Variables": "true" if self.is_from_variables else "false",
             "Usher-Released": self.released and self.released.isoformat(),
             "Usher-Replace": self.replace,
-            "Usher-User": quote(shown(system_user(os.environ) or ""), safe=""),
+            "Usher-User": quote(shown(system_user(os.environ) or account), safe=""),
+            "Usher-Account": quote(shown(account), safe=""),
             "Usher-Project": quote(self.project, safe=""),
         }
         return {name: value for name, value in stated.items() if value}

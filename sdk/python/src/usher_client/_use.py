@@ -40,15 +40,19 @@ def read_use(use: Optional[Mapping[Any, Any]]) -> Use:
 
 
 def system_user(env: Mapping[str, str]) -> Optional[str]:
-    """Return the name of the account that runs this process, if it has one."""
-    named = next((env[name] for name in _USER_VARIABLES if env.get(name, "").strip()), None)
-    if named is not None or sys.platform == "win32":
-        return named
-    import pwd
+    """Return the name that the variables give the user."""
+    return next((env[name] for name in _USER_VARIABLES if env.get(name, "").strip()), None)
 
+
+def account_name() -> Optional[str]:
+    """Return the name of the account that runs this process, if it has one. No variable changes it."""
     try:
+        if sys.platform == "win32":
+            return os.getlogin()
+        import pwd
+
         return pwd.getpwuid(os.getuid()).pw_name
-    except KeyError:
+    except (KeyError, OSError):
         return None
 
 

@@ -5,6 +5,8 @@
 mod unix;
 #[cfg(windows)]
 mod windows;
+#[cfg(unix)]
+mod witness;
 
 #[cfg(unix)]
 pub(crate) use unix::Supervisor;

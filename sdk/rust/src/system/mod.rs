@@ -19,6 +19,7 @@ pub use windows::spawn;
 #[cfg(windows)]
 pub(crate) use windows::{
     boot_id, disk_descriptors, host_name, is_of_administrator, name, platform_ids, proxy_settings, seconds_since_boot,
+    user_name,
 };
 
 #[cfg(unix)]
@@ -72,12 +73,6 @@ pub(crate) fn platform_ids() -> Option<PlatformIds> {
 #[cfg(not(any(windows, target_os = "macos")))]
 pub(crate) fn proxy_settings() -> ProxySettings {
     ProxySettings::default()
-}
-
-/// Windows names the account in the variable `USERNAME`.
-#[cfg(windows)]
-pub(crate) const fn user_name() -> Option<String> {
-    None
 }
 
 /// On Windows, a new file gets the permissions of its directory.

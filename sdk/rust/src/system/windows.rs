@@ -28,6 +28,7 @@ use windows_sys::Win32::System::Registry::{
 use windows_sys::Win32::System::SystemInformation::{
     ComputerNameDnsHostname, GetComputerNameExW, GetSystemFirmwareTable, GetTickCount64, RSMB,
 };
+use windows_sys::Win32::System::WindowsProgramming::GetUserNameW;
 
 use super::{Adapter, PlatformIds, ProxySettings};
 
@@ -231,4 +232,13 @@ fn number(key: HKEY, path: &str, name: &str) -> Option<u32> {
 
 fn until_zero(units: impl IntoIterator<Item = u16>) -> String {
     String::from_utf16_lossy(&units.into_iter().take_while(|unit| *unit != 0).collect::<Vec<_>>())
+}
+
+/// The name of the account that runs this process.
+pub(crate) fn user_name() -> Option<String> {
+    let (mut name, mut length) = ([0; 257], 257);
+    // SAFETY: the call writes at most `length` characters, and stores their number with the final zero.
+    let is_known = unsafe { GetUserNameW(name.as_mut_ptr(), &raw mut length) } != 0;
+    let name = name.get(..(length as usize).checked_sub(1)?).filter(|_| is_known)?;
+    Some(String::from_utf16_lossy(name))
 }

@@ -37,6 +37,8 @@ pub struct AmountChanges {
     plans: BTreeMap<PlanId, Counts>,
     plan: Option<PlanId>,
     own: Counts,
+    /// The units that only the license has.
+    further: Counts,
     additions: Vec<Addition>,
     amounts: Amounts,
 }
@@ -74,9 +76,9 @@ impl AmountChanges {
     fn change(&mut self, change: &UnitChange, no: AdditionNo) {
         match change {
             UnitChange::Own(amounts) => {
-                let regular = self.plan.and_then(|plan| self.plans.get(&plan));
+                let regular = self.regular();
                 self.own
-                    .retain(|name, _| !amounts.contains_key(name) && regular.is_some_and(|it| it.contains_key(name)));
+                    .retain(|name, _| !amounts.contains_key(name) && regular.contains_key(name));
                 self.own.extend(
                     amounts
                         .iter()
@@ -90,7 +92,30 @@ impl AmountChanges {
                 until: *until,
             }),
             UnitChange::EndAddition(no) => self.additions.retain(|addition| addition.no != *no),
+            UnitChange::Define(units) => {
+                let known = self.regular();
+                for (name, unit) in units {
+                    self.own.remove(name);
+                    self.further.remove(name);
+                    self.further.extend(unit.map(|unit| (Arc::clone(name), unit.amount)));
+                    let stays = unit.is_some() && known.contains_key(name);
+                    self.additions.retain(|addition| stays || addition.unit != *name);
+                }
+            }
         }
+    }
+
+    /// The amounts of the plan's units, and of those that only the license has.
+    fn regular(&self) -> Counts {
+        let mut regular = self
+            .plan
+            .and_then(|plan| self.plans.get(&plan))
+            .cloned()
+            .unwrap_or_default();
+        if !regular.is_empty() {
+            regular.extend(self.further.clone());
+        }
+        regular
     }
 
     fn end_additions(&mut self, now: At) {
@@ -107,9 +132,8 @@ impl AmountChanges {
     }
 
     fn note(&mut self, at: At) {
-        let regular = self.plan.and_then(|plan| self.plans.get(&plan));
         let mut now: Counts = self.amounts.units().map(|name| (Arc::clone(name), 0)).collect();
-        for (name, amount) in regular.into_iter().flatten() {
+        for (name, amount) in &self.regular() {
             let added = self.additions.iter().filter(|addition| addition.unit == *name);
             let amount = *self.own.get(name).unwrap_or(amount);
             now.insert(

@@ -30,6 +30,12 @@ pub struct Account {
     pub sessions: u64,
     /// The hours by counter: of seats, and of each unit that it used.
     pub hours: BTreeMap<Arc<str>, f64>,
+    /// The hours of each counted feature that it named.
+    pub feature_hours: BTreeMap<Arc<str>, f64>,
+    /// The sessions that expired, such as those of killed jobs.
+    pub expired: u64,
+    /// The part of `hours` between their last heartbeat and their expiry.
+    pub expired_hours: BTreeMap<Arc<str>, f64>,
 }
 
 /// The accounts by name. Sessions without one are under `None`.
@@ -78,8 +84,8 @@ struct Books<'a> {
     by: By,
     tally: Tally<'a>,
     meters: BTreeMap<MeterKey<'a>, Meter>,
-    /// For each session: its holder, and a reading for each of its costs.
-    running: BTreeMap<SessionNo, (HolderKey, Vec<f64>)>,
+    /// For each session: its holder, its start, and a reading for each of its costs.
+    running: BTreeMap<SessionNo, (HolderKey, At, Vec<f64>)>,
     accounts: BTreeMap<Option<Arc<str>>, Account>,
 }
 
@@ -89,11 +95,11 @@ impl<'a> Books<'a> {
         let readings = costs
             .map(|cost| self.read(at, holder, cost, cost.count.into()))
             .collect();
-        self.running.insert(no, (holder, readings));
+        self.running.insert(no, (holder, at, readings));
     }
 
     fn stop(&mut self, at: At, no: SessionNo) {
-        let Some((holder, readings)) = self.running.remove(&no) else {
+        let Some((holder, since, readings)) = self.running.remove(&no) else {
             return;
         };
         let name = self.sharing.charge(no).and_then(|charge| match self.by {
@@ -102,10 +108,21 @@ impl<'a> Books<'a> {
             By::User => charge.user.clone(),
         });
         let mut account = self.accounts.remove(&name).unwrap_or_default();
+        let (ran_ms, silence) = (at.since(since).ms(), self.sharing.expired.get(&no));
         account.sessions += 1;
+        account.expired += u64::from(silence.is_some());
+        for (feature, count) in self.sharing.charge(no).into_iter().flat_map(|charge| &charge.features) {
+            *account.feature_hours.entry(Arc::clone(feature)).or_default() +=
+                f64::from(*count) * ran_ms as f64 / HOUR_MS as f64;
+        }
         for (cost, first) in self.sharing.costs(no).zip(readings) {
             let ms = self.read(at, holder, cost, -i64::from(cost.count)) - first;
-            *account.hours.entry(cost.counter.into()).or_default() += f64::from(cost.count) * ms / HOUR_MS as f64;
+            let hours = f64::from(cost.count) * ms / HOUR_MS as f64;
+            *account.hours.entry(cost.counter.into()).or_default() += hours;
+            if let Some(silence) = silence {
+                let share = silence.ms().min(ran_ms) as f64 / ran_ms.max(1) as f64;
+                *account.expired_hours.entry(cost.counter.into()).or_default() += hours * share;
+            }
         }
         self.accounts.insert(name, account);
     }

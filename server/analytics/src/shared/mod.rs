@@ -20,6 +20,7 @@ use std::sync::Arc;
 use licensing::audit::{AuditEvent, LeafV1};
 use licensing::id::{HolderKey, SessionNo};
 use licensing::outcome::Rejection;
+use licensing::seat::EndCause;
 use licensing::sharing::{Counter, Counting, Counts, Departure, Requester, Ticket, UnitUse};
 use licensing::time::{At, Span};
 
@@ -35,6 +36,8 @@ const UNIT_BYTES: usize = 96;
 struct Charge {
     /// By unit: the count, and whether it adds up over the holder's sessions.
     units: BTreeMap<Arc<str>, (u32, bool)>,
+    /// The counted features that it named. They are kept only for a chargeback.
+    features: Counts,
     /// The verified user, or else the system user.
     user: Option<Arc<str>>,
     project: Option<Arc<str>>,
@@ -42,11 +45,14 @@ struct Charge {
 }
 
 impl Charge {
-    fn of(units: &[UnitUse], requester: &Requester, names: &[By]) -> Self {
+    fn of(named: &Counts, units: &[UnitUse], requester: &Requester, names: &[By]) -> Self {
         let kept = |by, name: Option<&Arc<str>>| name.filter(|_| names.contains(&by)).cloned();
         let cost = |used: &UnitUse| (Arc::clone(&used.unit), (used.count, used.counting == Counting::Sum));
+        let mut features = named.clone();
+        features.retain(|name, _| !names.is_empty() && units.iter().all(|used| used.unit != *name));
         Self {
             units: units.iter().map(cost).collect(),
+            features,
             user: kept(By::User, requester.user.as_ref().or(requester.system_user.as_ref())),
             project: kept(By::Project, requester.project.as_ref()),
             group: kept(By::Group, requester.group.as_ref()),
@@ -56,8 +62,9 @@ impl Charge {
     /// Its memory, and that of a row with its names in the figure, in the answer and in a table.
     fn bytes(&self) -> u64 {
         let names = [&self.user, &self.project, &self.group].into_iter().flatten();
-        let row = |name: &Arc<str>| 1_024 + 200 * self.units.len() + 6 * name.len();
-        (MAP_BYTES + UNIT_BYTES * self.units.len() + names.map(row).sum::<usize>()) as u64
+        let counted = self.units.len() + self.features.len();
+        let row = |name: &Arc<str>| 1_024 + 200 * counted + 6 * name.len();
+        (MAP_BYTES + UNIT_BYTES * counted + names.map(row).sum::<usize>()) as u64
     }
 }
 
@@ -126,6 +133,8 @@ pub struct Sharing {
     charges: BTreeMap<SessionNo, Arc<Charge>>,
     /// The different charges. Many sessions have the same one.
     known: BTreeSet<Arc<Charge>>,
+    /// The sessions that have expired, each with the time for which it was held without a heartbeat.
+    expired: BTreeMap<SessionNo, Span>,
     waits: Vec<Wait>,
     shortfalls: BTreeMap<(At, HolderKey), Shortfall>,
     /// Whether a seat was refused that was free, but kept for others.
@@ -160,10 +169,14 @@ impl Sharing {
     /// Adds a record from before the period, of the command that granted one of the sessions at its start.
     pub fn take_earlier(&mut self, leaf: &LeafV1) {
         if let AuditEvent::Charged {
-            no, units, requester, ..
+            no,
+            named,
+            units,
+            requester,
+            ..
         } = &leaf.event
         {
-            let charge = Charge::of(units, requester, &self.names);
+            let charge = Charge::of(named, units, requester, &self.names);
             let known = self.known.get(&charge).cloned();
             self.bytes += (UNIT_BYTES * (1 + units.len())) as u64 + known.as_ref().map_or(charge.bytes(), |_| 0);
             let charge = known.unwrap_or_else(|| Arc::new(charge));
@@ -189,6 +202,19 @@ impl Sharing {
             let is_full = matches!(rejection, Rejection::SeatLimitReached { .. });
             self.has_kept_seats |= shortfall.counter == Counter::Seats && !is_full;
             self.shortfalls.insert((leaf.at, *holder), shortfall);
+        }
+    }
+
+    /// Notes a record of the period if it is the expiry of a session, which has lasted for `silence` after its last heartbeat.
+    pub fn take_expiry(&mut self, leaf: &LeafV1, silence: Span) {
+        if let AuditEvent::Ended {
+            no,
+            cause: EndCause::Expired,
+            ..
+        } = leaf.event
+        {
+            self.bytes += UNIT_BYTES as u64;
+            self.expired.insert(no, silence);
         }
     }
 

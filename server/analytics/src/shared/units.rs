@@ -86,6 +86,26 @@ pub fn units(history: &History, sharing: &Sharing, minutes_ahead: i32) -> BTreeM
     found
 }
 
+/// Each change of the use of each unit, beginning with the use at the start. Those of several licenses can be added up.
+pub fn changes(history: &History, sharing: &Sharing) -> BTreeMap<Arc<str>, Vec<(At, i64)>> {
+    let mut tally = Tally::opening(history, sharing);
+    let used = |tally: &Tally<'_>, unit: &str| i64::try_from(tally.used(unit)).unwrap_or(i64::MAX);
+    let opening = |unit: &Arc<str>| {
+        let used = used(&tally, unit);
+        (Arc::clone(unit), (used, vec![(history.period.from, used)]))
+    };
+    let mut found: BTreeMap<_, _> = sharing.amounts.units().map(opening).collect();
+    for event in &history.events {
+        for cost in tally.take(event).into_iter().flat_map(|(no, _)| sharing.costs(no)) {
+            if let Some((before, changes)) = found.get_mut(cost.counter) {
+                let now = used(&tally, cost.counter);
+                changes.push((event.at, now - std::mem::replace(before, now)));
+            }
+        }
+    }
+    found.into_iter().map(|(unit, (_, changes))| (unit, changes)).collect()
+}
+
 /// A day that is not complete yet.
 struct Counting {
     row: UnitDay,

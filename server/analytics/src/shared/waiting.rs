@@ -44,7 +44,7 @@ pub fn waits(sharing: &Sharing, period: Period) -> Waits {
     Waits {
         count: lengths.len(),
         gave_up: left(Departure::GaveUp) + left(Departure::Lapsed),
-        refused: left(Departure::Refused),
+        refused: left(Departure::Refused) + left(Departure::Ended),
         median: within(50),
         p95: within(95),
         longest: within(100),

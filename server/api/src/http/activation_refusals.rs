@@ -101,6 +101,17 @@ pub(super) fn all_activated(limit: u32, in_use: u32, retry_after: Span, portal: 
         .retry_after(retry_after)
 }
 
+pub(super) fn held_by_revoked_pool(pool: &str, limit: u32, in_use: u32, retry_after: Span) -> ApiError {
+    let detail = format!(
+        "This site may activate {}, and the revoked pool {pool} still holds some. Each of those frees its seat at its next \
+         check, or when its permit ends. Ask your license administrator.",
+        count(limit, "computer")
+    );
+    ApiError::new(Code::SeatLimitReached, detail)
+        .usage(limit, in_use)
+        .retry_after(retry_after)
+}
+
 /// A trial has no room for another machine. Its key is public, so the answer has no counts.
 pub(super) fn trials_are_full(retry_after: Span) -> ApiError {
     let detail = "No new trial can be started at the moment. Try again later, or ask the vendor.";

@@ -1,10 +1,11 @@
 //! The words of a rejection for the kind of its license. The application shows them, and support reads the same.
 
+use licensing::catalogue::LicenseStatus;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
 
-use super::activation_refusals::{all_activated, trial_ended, trials_are_full, updates_ended};
+use super::activation_refusals::{all_activated, held_by_revoked_pool, trial_ended, trials_are_full, updates_ended};
 use super::problem::ApiError;
 use super::rejection::license_expired;
 use crate::counting::LicenseKind;
@@ -53,11 +54,26 @@ pub fn worded(
             retry_after,
         } => match kind {
             LicenseKind::Trial => trials_are_full(retry_after),
-            LicenseKind::Activation if limit > 0 => all_activated(limit, in_use, retry_after, portal().as_deref()),
+            LicenseKind::Activation if limit > 0 => match revoked_sibling(ledger, license) {
+                Some(pool) if in_use > ledger.seats_in_use(license) => {
+                    held_by_revoked_pool(pool, limit, in_use, retry_after)
+                }
+                _ => all_activated(limit, in_use, retry_after, portal().as_deref()),
+            },
             LicenseKind::Activation | LicenseKind::Floating | LicenseKind::Named | LicenseKind::Units => {
                 rejection.clone().into()
             }
         },
         _ => rejection.clone().into(),
     }
+}
+
+/// At a site, the name of a revoked pool that holds seats of the same granted license.
+fn revoked_sibling(ledger: &Ledger, pool: LicenseId) -> Option<&str> {
+    let pools = ledger.site()?.allotment_of(pool)?.pools.iter();
+    let mut holding = pools
+        .filter(|pool| ledger.seats_in_use(**pool) > 0)
+        .filter_map(|pool| ledger.license(*pool));
+    let revoked = holding.find(|pool| matches!(pool.status, LicenseStatus::Revoked { .. }))?;
+    Some(&ledger.customer(revoked.customer)?.name)
 }

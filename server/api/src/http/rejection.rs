@@ -72,6 +72,13 @@ impl From<Rejection> for ApiError {
                     .usage(limit, in_use)
                     .retry_after(retry_after)
             }
+            Rejection::ComputerLimitReached { limit } => {
+                let detail = format!(
+                    "You already run the application on {}, which is the limit for one user. Close it on one of them.",
+                    count(limit, "other computer")
+                );
+                Self::new(Code::HolderLimitReached, detail).usage(limit, limit)
+            }
             Rejection::LicenseExpired {
                 expired_at,
                 renewal_url,

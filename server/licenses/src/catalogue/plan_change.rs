@@ -52,6 +52,8 @@ impl PlanFields {
             activation,
             units: Some(units).filter(|terms| !terms.units.is_empty()),
             updates_until: before.updates_until,
+            additions: before.additions.clone(),
+            computers_per_user: self.computers_per_user.clone().apply(before.computers_per_user),
             updates_days: self.updates_days.clone().apply(before.updates_days),
             offline_start: self.offline_start.unwrap_or(before.offline_start),
             refuses_chosen_fingerprints: activation.is_none()

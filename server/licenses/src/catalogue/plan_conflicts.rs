@@ -1,6 +1,6 @@
 //! Settings of a request that do not go together with the rest of their plan.
 
-use licensing::catalogue::{OfflineMode, Plan};
+use licensing::catalogue::{HolderPolicy, OfflineMode, Plan};
 use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
 use licensing::sharing::{UnitTerms, is_simple_name};
@@ -102,6 +102,12 @@ impl Given {
                 Some(_) if OF_SESSIONS.contains(&field) => {
                     "has no effect on activations, except with an SDK before 0.3.0; `offline_for_seconds` and \
                      `check_every_seconds` apply to them"
+                }
+                _ if field == "computers_per_user" && terms.holder != HolderPolicy::SystemUser => {
+                    "has no effect unless `holder` is system_user"
+                }
+                None if field == "holder" && terms.holder.counts_system_users() => {
+                    "counts the applications with an SDK before 0.4.0 by their computers"
                 }
                 Some(_) if is_trial && NOT_OF_TRIALS.contains(&field) => "has no effect on a trial",
                 None if terms.offline == OfflineMode::Strict && field == "grace_seconds" => {

@@ -72,6 +72,13 @@ macro_rules! plan_fields {
             holder: Option<Holder> => TERMS, "holder" Syntax::OneOf(HOLDERS),
                 "What a seat is counted for [default: fingerprint]";
 
+            /// With the holder `system_user`: on how many computers one user may run at the same time. `null` is the
+            /// default, 3.
+            #[serde(default)]
+            #[schema(value_type = Option<u32>, minimum = 1, maximum = 10_000)]
+            computers_per_user: Edit<u32> => TERMS, "computers-per-user" Syntax::CountOr("default"),
+                "With --holder system-user: on how many computers one user may run at the same time [default: 3]";
+
             /// The days of updates of a license that is paid once, free or made by hand. Existing licenses keep their dates.
             /// `null`, the default, means all updates.
             #[serde(default)]
@@ -157,6 +164,8 @@ const HOLDERS: &[(&str, &str)] = &[
     ("user", "One seat per user, on any number of machines; an identity provider or a user token identifies the user"),
     ("user-and-fingerprint", "One seat per user and machine"),
     ("named-user", "One seat per user with an assigned seat (usher license assign), on any number of machines"),
+    ("system-user", "One seat per account of the operating system, on a few machines; nobody signs in"),
+    ("system-user-and-fingerprint", "One seat per account of the operating system and machine"),
 ];
 
 #[rustfmt::skip]
@@ -232,11 +241,11 @@ macro_rules! plan_request {
             $($(#[$($attribute)+])* $member: $outer<$inner>,)+
             /// The entitlements of licenses with this plan. Replaces all existing ones.
             entitlements: Option<EntitlementsBody>,
-            /// Counted units by name, at most 16. Replaces all existing ones. With units, a new plan is `strict` by
+            /// Counted units by name, at most 512. Replaces all existing ones. With units, a new plan is `strict` by
             /// default.
             #[schema(value_type = Option<BTreeMap<usher_api::http::text::UnitName, PlanUnit>>)]
             units: Option<ByName<PlanUnit>>,
-            /// Counted features by name, at most 64: each costs so many of a unit. Replaces all existing ones.
+            /// Counted features by name, at most 512: each costs so many of a unit. Replaces all existing ones.
             #[schema(value_type = Option<BTreeMap<usher_api::http::text::UnitName, NewCountedFeature>>)]
             counted_features: Option<ByName<NewCountedFeature>>,
             /// For a plan with units: what a request is charged if it names nothing. `{}` is only a seat. With `null`,
@@ -280,6 +289,9 @@ pub struct ShownSettings {
     allow_chosen_fingerprints: bool,
     /// The days of updates of a new license without a subscription; `null` for all updates.
     updates_days: Option<u32>,
+    /// On how many computers a system user may run at the same time. Missing for the default, 3.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    computers_per_user: Option<u32>,
 }
 
 impl ShownSettings {
@@ -290,6 +302,7 @@ impl ShownSettings {
             activation: settings.activation.as_ref().map(ActivationSettings::of),
             offline_start: settings.offline_start,
             updates_days: settings.updates_days,
+            computers_per_user: settings.computers_per_user,
             allow_chosen_fingerprints: (settings.activation).map_or(!settings.refuses_chosen_fingerprints, |terms| {
                 terms.allows_chosen_fingerprints
             }),

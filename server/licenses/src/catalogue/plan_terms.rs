@@ -23,6 +23,11 @@ pub enum Holder {
     /// One seat per e-mail address, on any number of devices. Only users with an assigned seat can acquire one.
     /// Requires a `jwt_token`.
     NamedUser,
+    /// One seat per account name of the operating system, on up to `computers_per_user` computers. A request without
+    /// the header `Usher-Account` is counted by its fingerprint.
+    SystemUser,
+    /// One seat per account name and fingerprint.
+    SystemUserAndFingerprint,
 }
 
 impl From<HolderPolicy> for Holder {
@@ -33,6 +38,8 @@ impl From<HolderPolicy> for Holder {
             HolderPolicy::User => Self::User,
             HolderPolicy::UserAndFingerprint => Self::UserAndFingerprint,
             HolderPolicy::NamedUser => Self::NamedUser,
+            HolderPolicy::SystemUser => Self::SystemUser,
+            HolderPolicy::SystemUserAndFingerprint => Self::SystemUserAndFingerprint,
         }
     }
 }
@@ -45,6 +52,8 @@ impl From<Holder> for HolderPolicy {
             Holder::User => Self::User,
             Holder::UserAndFingerprint => Self::UserAndFingerprint,
             Holder::NamedUser => Self::NamedUser,
+            Holder::SystemUser => Self::SystemUser,
+            Holder::SystemUserAndFingerprint => Self::SystemUserAndFingerprint,
         }
     }
 }

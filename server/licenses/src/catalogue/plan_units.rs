@@ -40,6 +40,18 @@ pub struct PlanUnit {
     counting: Counting,
 }
 
+impl PlanUnit {
+    pub(crate) const fn stored(&self) -> sharing::Unit {
+        sharing::Unit {
+            amount: self.amount,
+            counting: match self.counting {
+                Counting::Sum => sharing::Counting::Sum,
+                Counting::Largest => sharing::Counting::Largest,
+            },
+        }
+    }
+}
+
 /// A counted feature in a request.
 #[derive(Clone, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
@@ -133,18 +145,13 @@ pub struct UnitsChange<'a> {
 impl UnitsChange<'_> {
     /// The units after the change. Without units, features and a default use do not stay.
     pub fn apply(&self, before: &UnitTerms) -> UnitTerms {
-        let unit = |unit: &PlanUnit| sharing::Unit {
-            amount: unit.amount,
-            counting: match unit.counting {
-                Counting::Sum => sharing::Counting::Sum,
-                Counting::Largest => sharing::Counting::Largest,
-            },
-        };
         let feature = |it: &NewCountedFeature| sharing::CountedFeature {
             unit: it.unit.stored(),
             cost: it.cost,
         };
-        let units = self.units.map_or_else(|| before.units.clone(), |units| units.map(unit));
+        let units = self
+            .units
+            .map_or_else(|| before.units.clone(), |units| units.map(PlanUnit::stored));
         let kept = if units.is_empty() {
             UnitTerms::default()
         } else {

@@ -27,6 +27,7 @@ use usher_api::http::rejection::not_found;
 use usher_api::http::resource::{Edit, Resource, SeenVersion};
 use usher_api::http::text::{EntitlementName, Handle, Name, Search, ShortName};
 use usher_api::http::time::Timestamp;
+use usher_api::site_notices::Granted;
 use usher_api::{Api, FieldError};
 use utoipa::{IntoParams, ToSchema};
 
@@ -69,6 +70,10 @@ pub(crate) struct Plan {
     /// After a creation or a change: the settings of the request that have no effect on this plan, or a surprising one. Missing if there are none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<FieldError>,
+    /// After a change: what it means for the sites that have licenses of this plan. Missing if there is nothing to say.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    site_notices: Vec<String>,
     #[serde(flatten)]
     terms: Terms,
     #[serde(flatten)]
@@ -90,6 +95,7 @@ impl Plan {
             trial_license: trial.map(Id),
             trial_key: key.map(|key| key.reveal().to_owned()),
             warnings: Vec::new(),
+            site_notices: Vec::new(),
             id: Id(plan.id),
             product: Id(plan.product),
             product_code: ledger
@@ -295,16 +301,21 @@ pub fn plan_of_request(ledger: &Ledger, plan: &Handle) -> Result<PlanId, ApiErro
 }
 
 /// The plan, with the warnings about the settings of a request.
-fn shown(api: &Api, id: PlanId, given: Option<&Given>) -> Result<Resource<Plan>, ApiError> {
+fn shown(api: &Api, id: PlanId, given: Option<(&Caller, &Given)>) -> Result<Resource<Plan>, ApiError> {
     let plan = api.cluster().ledger(|ledger| {
         let row = ledger.plan(id)?;
-        let warnings = given.map(|given| given.warnings(ledger, row));
+        let warnings = given.map(|(_, given)| given.warnings(ledger, row));
         Some(Plan {
             warnings: warnings.unwrap_or_default(),
             ..Plan::of(api, ledger, row)
         })
     });
-    let plan = plan.ok_or_else(|| not_found(Kind::Plan))?;
+    let mut plan = plan.ok_or_else(|| not_found(Kind::Plan))?;
+    plan.site_notices.extend(
+        given
+            .into_iter()
+            .flat_map(|(caller, _)| api.site_notices(caller, Granted::Plan(id))),
+    );
     let version = plan.version;
     Ok(Resource::at_version(plan, version))
 }
@@ -356,6 +367,7 @@ pub(crate) async fn create_plan(
     let settings = fields.settings(&request.value.units(), &none);
     let settings = settings.map_err(|rejection| given.refusal(rejection))?;
     let mut terms = fields.new_terms(&settings);
+    api.require(terms.needs(), "holder")?;
     check_field(&terms.entitlements, &Entitlements::new())?;
     let days = checked_days(request.value.borrow_days, settings.activation)?;
     terms.entitlements = with_borrow_days(terms.entitlements, days);
@@ -377,7 +389,7 @@ pub(crate) async fn create_plan(
         .await?;
     made.map_err(|rejection| given.refusal(rejection))?;
     trial_key::make(&Steps::of(&api, &caller, &request.bytes), id).await?;
-    Ok(shown(&api, id, Some(&given))?.created(&format!("/plans/{id}")))
+    Ok(shown(&api, id, Some((&caller, &given)))?.created(&format!("/plans/{id}")))
 }
 
 /// Get a plan.
@@ -437,7 +449,7 @@ pub(crate) async fn change_plan(
         steps.run("archive", archiving.command()).await??;
     }
     trial_key::make(&steps, id).await?;
-    shown(&api, id, Some(&given))
+    shown(&api, id, Some((&caller, &given)))
 }
 
 /// The command with the complete new terms. Without a version from the caller, it applies only to the version that was
@@ -460,6 +472,7 @@ fn update_of(
         remove: &request.remove_entitlements,
     };
     let mut terms = fields.terms(plan.terms.clone());
+    api.require(terms.needs(), "holder")?;
     let days = checked_days(request.borrow_days, after.activation)?;
     terms.entitlements = with_borrow_days(edits.apply(&plan.terms.entitlements)?, days);
     let outgrowing = api

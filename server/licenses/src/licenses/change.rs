@@ -104,7 +104,7 @@ pub(super) async fn apply_to_current(
         let result = caller.decide(api, content, command).await?;
         if !(reads_again && matches!(result, Err(Rejection::VersionConflict { .. }))) || tries == TRIES_MAX {
             result?;
-            return shown(api, id);
+            return shown(api, &caller, id);
         }
         api.cluster().barrier().await?;
         caller = caller.again();
@@ -251,5 +251,5 @@ async fn apply(
     command: Command,
 ) -> Result<Resource<License>, ApiError> {
     caller.change(api, content, command).await?;
-    shown(api, license)
+    shown(api, caller, license)
 }

@@ -35,7 +35,7 @@ pub(crate) async fn end_license_sessions(
     let command = Command::EndSessions { license };
     caller.change(&api, &request.bytes, command).await?;
     wait_for_removal(&api, license).await;
-    shown(&api, license)
+    shown(&api, &caller, license)
 }
 
 pub(super) async fn wait_for_removal(api: &Api, license: LicenseId) {

@@ -472,5 +472,5 @@ pub(crate) async fn get_license(
     InPath(text): InPath,
 ) -> Result<Resource<License>, ApiError> {
     let id = named(&api, &caller, &text).await?;
-    shown(&api, id)
+    shown(&api, &caller, id)
 }

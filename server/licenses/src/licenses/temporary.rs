@@ -53,7 +53,7 @@ pub(crate) async fn set_extra_seats(
     let extra = catalogue::ExtraSeats { license, seats, until };
     let command = Command::SetExtraSeats { extra, if_version };
     caller.change(&api, &request.bytes, command).await?;
-    shown(&api, license)
+    shown(&api, &caller, license)
 }
 
 /// End a license's extra seats now. Live sessions continue.
@@ -72,7 +72,7 @@ pub(crate) async fn end_extra_seats(
     let license = named(&api, &caller, &text).await?;
     let command = Command::EndExtraSeats { license };
     caller.change(&api, &request.bytes, command).await?;
-    shown(&api, license)
+    shown(&api, &caller, license)
 }
 
 /// Stop accepting a license's previous key now. Live sessions continue.
@@ -91,5 +91,5 @@ pub(crate) async fn end_previous_key(
     let license = named(&api, &caller, &text).await?;
     let command = Command::EndPreviousKey { license };
     caller.change(&api, &request.bytes, command).await?;
-    shown(&api, license)
+    shown(&api, &caller, license)
 }

@@ -18,6 +18,7 @@ use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
 use usher_api::http::time::Timestamp;
 use usher_api::license_billing::BillingSummary;
+use usher_api::site_notices::Granted;
 use utoipa::ToSchema;
 
 use super::dates::FurtherDates;
@@ -61,11 +62,18 @@ pub struct License {
     /// The subscription that the license follows. Missing if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     billing: Option<BillingSummary>,
+    /// `true` if it is granted to a site. Only the site then knows what is in use. Missing otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    at_site: Option<bool>,
+    /// What that site lacks of the license, and when it gets it. Missing in lists, and if there is nothing to say.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    site_notices: Vec<String>,
     seats: SeatCount,
     /// The amounts of its units, with their additions. Missing if it has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     units: Option<CountsBody>,
-    /// The number of tickets in its queue. Missing if there are none.
+    /// The number of tickets in its queue whose clients still ask. Missing if there are none.
     #[serde(skip_serializing_if = "Option::is_none")]
     waiting: Option<u32>,
     /// The number of its rules. Missing if it has none.
@@ -228,6 +236,8 @@ impl License {
             seat: SeatKind::of(ledger, plan.id),
             trial: ledger.is_trial(license.id).then_some(true),
             billing: api.billing_of(ledger, license),
+            at_site: ledger.is_at_site(license.id).then_some(true),
+            site_notices: Vec::new(),
             seats: SeatCount {
                 limit,
                 overage,
@@ -242,7 +252,7 @@ impl License {
                 assigned: ledger.assigned(license.id),
                 loans: Some(ledger.loan_count(license.id)).filter(|count| *count > 0),
             },
-            units: ledger.unit_terms(plan.id).map(|terms| {
+            units: ledger.unit_terms_of(license.id).map(|terms| {
                 let amount = |name| ledger.amount(license.id, &Counter::Unit(name));
                 CountsBody(
                     terms
@@ -252,7 +262,7 @@ impl License {
                         .collect(),
                 )
             }),
-            waiting: Some(ledger.waiting(license.id)).filter(|count| *count > 0),
+            waiting: Some(ledger.asking(license.id)).filter(|count| *count > 0),
             rules: ledger
                 .rules(license.id)
                 .map(|row| row.rules.rules.len())
@@ -277,17 +287,19 @@ pub fn reason(status: &LicenseStatus) -> Option<String> {
 }
 
 /// The license from this node's ledger.
-pub(crate) fn shown(api: &Api, id: LicenseId) -> Result<Resource<License>, ApiError> {
-    let license = view(api, id)?;
+pub(crate) fn shown(api: &Api, caller: &Caller, id: LicenseId) -> Result<Resource<License>, ApiError> {
+    let license = License {
+        site_notices: api.site_notices(caller, Granted::License(id)),
+        ..view(api, id)?
+    };
     let version = license.version;
     Ok(Resource::at_version(license, version))
 }
 
 pub(crate) fn view(api: &Api, id: LicenseId) -> Result<License, ApiError> {
-    let license = api
-        .cluster()
-        .ledger(|ledger| ledger.license(id).and_then(|license| License::of(api, ledger, license)));
-    license.ok_or_else(|| not_found(Kind::License))
+    api.cluster()
+        .ledger(|ledger| ledger.license(id).and_then(|license| License::of(api, ledger, license)))
+        .ok_or_else(|| not_found(Kind::License))
 }
 
 /// Finds a license by its id or complete key, if the caller may see it. Includes everything that was acknowledged

@@ -49,7 +49,7 @@ pub(crate) struct SessionQuery {
     customer: Option<Handle>,
     /// Only sessions for the product with this id or code.
     product: Option<Handle>,
-    /// Only sessions where one of these contains this text: host name, instance, application, version, public name, key
+    /// Only sessions where one of these contains this text: user, system user, project, host name, instance, application, version, public name, key
     /// hint, customer name or reference, product name or code.
     search: Option<Search>,
     /// The sort field. Default: the order of grants; with `license`, the holder.
@@ -195,6 +195,7 @@ impl<'a> SessionFilter<'a> {
                     .client
                     .as_deref()
                     .is_some_and(|client| said(client, self.search));
+                let said = said || is_asked_by(ledger, session.no, self.search);
                 // Public names are computed for each session, so they are only compared if the search text can be one.
                 said || (self.search.starts_with(SessionName::PREFIX)
                     && contains(&session.hash.public().to_string(), self.search))
@@ -248,6 +249,13 @@ impl<'a> SessionFilter<'a> {
 fn said(client: &ClientInfo, search: &str) -> bool {
     let texts = [&client.hostname, &client.instance, &client.app, &client.version];
     texts.into_iter().flatten().any(|text| contains(text, search))
+}
+
+fn is_asked_by(ledger: &Ledger, session: SessionNo, search: &str) -> bool {
+    let requester = ledger.holding(session).map(|holding| &holding.demand.requester);
+    let claimed = requester.into_iter().flat_map(|it| [&it.system_user, &it.project]);
+    let address = ledger.user_of(session).map(|user| &user.email);
+    claimed.chain(address).flatten().any(|text| contains(text, search))
 }
 
 /// A position among the sessions of a license, which are ordered by holder, then by grant.

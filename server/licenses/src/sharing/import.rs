@@ -3,6 +3,7 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use licensing::ledger::Ledger;
+use licensing::sharing::{REMOVED_USERS, Rules, Subject};
 use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -58,8 +59,11 @@ pub(super) async fn translate_options(
         units: ledger.unit_terms_of(license).cloned().unwrap_or_default(),
         amounts: ledger.amounts(license).collect(),
     });
-    let (rules, mut notes) =
+    let (mut rules, mut notes) =
         options::translate(&request.value.file, &target).map_err(|why| ApiError::field("file", why))?;
+    if let Some(current) = api.cluster().ledger(|ledger| ledger.rules(license).cloned()) {
+        keep_removed_users(&mut rules, &current.rules);
+    }
     api.cluster()
         .ledger(|ledger| ledger.validate_rules(license, &rules, true))?;
     let left_out = notes.iter().filter(|note| note.result == LineResult::LeftOut).count();
@@ -70,4 +74,15 @@ pub(super) async fn translate_options(
         left_out,
         notes,
     }))
+}
+
+/// An options file does not know who was removed here, so their group and its rules stay, before all others.
+fn keep_removed_users(new: &mut Rules, current: &Rules) {
+    let Some(group) = current.groups.iter().find(|it| &*it.name == REMOVED_USERS) else {
+        return;
+    };
+    let subjects = Some(vec![Subject::Group(group.name.clone())]);
+    new.groups.push(group.clone());
+    new.rules
+        .splice(..0, current.rules.iter().filter(|it| it.subjects == subjects).cloned());
 }

@@ -126,7 +126,9 @@ fn shown(api: &Api, license: LicenseId) -> Resource<LicenseRules> {
         version,
         combine,
         show_names,
-        warnings: warnings(&rules, combine),
+        warnings: warnings(&rules, combine, |group| {
+            api.cluster().ledger(|ledger| ledger.was_group_shown(license, group)) == Some(false)
+        }),
         patience_seconds: rules.patience.secs_ceil(),
         groups: rules.groups.iter().map(RuleGroup::of).collect(),
         rules: rules.rules.iter().map(Rule::of).collect(),
@@ -173,6 +175,15 @@ pub(super) async fn set_rules(
     }
     let (if_version, rules) = (seen.or(new.if_version), Arc::new(new.read(&api, license, combine)?));
     let (current, version) = stored(&api, license);
+    let removes = |rules: &licensing::sharing::Rules| {
+        rules
+            .groups
+            .iter()
+            .any(|it| &*it.name == licensing::sharing::REMOVED_USERS)
+    };
+    if removes(&rules) && !removes(&current) {
+        api.require(Feature::RuleSettings, "groups")?;
+    }
     // Scripts save the same rules again and again, and the log would keep each copy.
     let is_same = current == rules && before == (combine, shows_names);
     if version > 0 && is_same && if_version.is_none_or(|seen| seen == version) {

@@ -66,7 +66,7 @@ impl PresentUse {
         };
         (!ledger.is_trial(license)).then(|| Self {
             units: ledger.levels(license).into_iter().map(shown).collect(),
-            waiting: ledger.waiting(license),
+            waiting: ledger.asking(license),
             holders: (is_active && ledger.shows_names(license)).then(holders),
         })
     }

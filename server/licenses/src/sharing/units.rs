@@ -9,20 +9,22 @@ use licensing::id::{AdditionNo, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
 use licensing::sharing::{ChangeUnits, Counter, Level, UnitChange, UnitTerms};
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::counts::{CountsBody, by_name};
-use usher_api::http::extract::{InPath, Json};
+use usher_api::http::extract::{InPath, Json, Object};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::{Resource, SeenVersion};
 use usher_api::http::text::{Handle, UnitName, digits};
 use usher_api::http::time::Timestamp;
+use usher_api::site_notices::Granted;
 use usher_api::time_zone::End;
 use utoipa::ToSchema;
 
-use crate::catalogue::plan_units::{CountedFeature, Counting, counted_features};
+use crate::catalogue::plan_units::{CountedFeature, Counting, PlanUnit, counted_features};
 use crate::licenses::view::named;
 
 /// The seats and units of a license.
@@ -34,6 +36,13 @@ pub(super) struct LicenseUnits {
     counted_features: BTreeMap<String, CountedFeature>,
     /// What a request is charged if it names nothing; `null` if the plan has no units or refuses such a request.
     default_use: Option<CountsBody>,
+    /// `true` if the license is granted to a site. Only the site then knows what is in use. Missing otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    at_site: Option<bool>,
+    /// What that site lacks of the license, and when it gets it. Missing if there is nothing to say.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    site_notices: Vec<String>,
 }
 
 /// The seats or a unit of a license, now.
@@ -48,6 +57,9 @@ pub(super) struct UnitLevel {
     regular: u32,
     /// The license's own amount; `null` if the plan's applies.
     own: Option<u32>,
+    /// `true` if only this license has the unit. Missing otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    only_here: Option<bool>,
     /// What sessions and loans hold, and for units also ghosts.
     in_use: u32,
     /// The unused part of reservations.
@@ -68,13 +80,10 @@ pub(super) struct Addition {
     until: Timestamp,
 }
 
-fn view(ledger: &Ledger, id: LicenseId) -> Option<Resource<LicenseUnits>> {
+fn view(ledger: &Ledger, id: LicenseId, site_notices: Vec<String>) -> Option<Resource<LicenseUnits>> {
     let (license, none) = (ledger.license(id)?, UnitTerms::default());
-    let (terms, row) = (
-        ledger.unit_terms(license.plan).unwrap_or(&none),
-        ledger.current_units(id),
-    );
-    let seats = ledger.seat_limit(license)?.regular;
+    let (terms, row) = (ledger.unit_terms_of(id).unwrap_or(&none), ledger.current_units(id));
+    let (seats, only_here) = (ledger.seat_limit(license)?.regular, ledger.own_units(id));
     let shown = |(counter, level): (Counter, Level)| {
         let name = counter.name();
         let (counting, own, regular) = match terms.units.get(name) {
@@ -88,6 +97,7 @@ fn view(ledger: &Ledger, id: LicenseId) -> Option<Resource<LicenseUnits>> {
             amount: level.amount,
             regular: own.unwrap_or(regular),
             own,
+            only_here: only_here.contains_key(name).then_some(true),
             in_use: level.in_use,
             reserved: level.reserved,
             set_aside: level.set_aside,
@@ -105,12 +115,15 @@ fn view(ledger: &Ledger, id: LicenseId) -> Option<Resource<LicenseUnits>> {
         units: ledger.levels(id).into_iter().map(shown).collect(),
         counted_features: counted_features(terms),
         default_use: terms.default_use.clone().map(CountsBody),
+        at_site: ledger.is_at_site(id).then_some(true),
+        site_notices,
     };
     Some(Resource::at_version(units, license.version))
 }
 
-fn shown(api: &Api, license: LicenseId) -> Result<Resource<LicenseUnits>, ApiError> {
-    let units = api.cluster().ledger(|ledger| view(ledger, license));
+fn shown(api: &Api, caller: &Caller, license: LicenseId) -> Result<Resource<LicenseUnits>, ApiError> {
+    let notices = api.site_notices(caller, Granted::License(license));
+    let units = api.cluster().ledger(|ledger| view(ledger, license, notices));
     units.ok_or_else(|| not_found(Kind::License))
 }
 
@@ -124,7 +137,7 @@ async fn change(
     caller
         .change(api, content, Command::ChangeUnits(Box::new(change)))
         .await?;
-    shown(api, license)
+    shown(api, caller, license)
 }
 
 /// Get how much of its seats and units a license has, and how much is used, reserved and free.
@@ -141,7 +154,7 @@ pub(super) async fn get_units(
 ) -> Result<Resource<LicenseUnits>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let _work = api.begin_queue_read(license).await;
-    shown(&api, license)
+    shown(&api, &caller, license)
 }
 
 /// A license's own amounts.
@@ -151,12 +164,41 @@ pub(super) struct OwnUnits {
     /// The license's expected version. If the current version differs, the change fails with a conflict.
     if_version: Option<u32>,
     /// Amounts by unit; `null` returns to the plan's. Units that are not named stay as they are.
-    #[serde(deserialize_with = "by_name")]
-    #[schema(value_type = BTreeMap<UnitName, Option<u32>>)]
+    #[serde(default, deserialize_with = "by_name")]
+    #[schema(required = false, value_type = BTreeMap<UnitName, Option<u32>>)]
     own: BTreeMap<Arc<str>, Option<u32>>,
+    /// Instead of `own`: units that the plan lacks, for this license alone. The plan must have a unit.
+    #[serde(default, deserialize_with = "by_name")]
+    #[schema(required = false, value_type = BTreeMap<UnitName, PlanUnit>)]
+    units: BTreeMap<Arc<str>, Object<PlanUnit>>,
+    /// Instead of `own`: such units to take away.
+    #[serde(default)]
+    #[schema(max_items = 512)]
+    remove_units: Vec<UnitName>,
 }
 
-/// Give a license its own amounts of units. A smaller amount ends no session.
+impl OwnUnits {
+    fn change(self, api: &Api) -> Result<UnitChange, ApiError> {
+        if self.units.is_empty() && self.remove_units.is_empty() {
+            return Ok(UnitChange::Own(self.own));
+        }
+        if !self.own.is_empty() {
+            return Err(ApiError::field(
+                "own",
+                "give either this, or `units` and `remove_units`",
+            ));
+        }
+        api.require(Feature::OwnUnits, "units")?;
+        let removed = self.remove_units.iter().map(|name| (name.stored(), None));
+        let defined = self
+            .units
+            .into_iter()
+            .map(|(name, Object(unit))| (name, Some(unit.stored())));
+        Ok(UnitChange::Define(removed.chain(defined).collect()))
+    }
+}
+
+/// Give a license its own amounts of units, or units that its plan lacks. A smaller amount ends no session.
 #[utoipa::path(
     patch, path = "/licenses/{id}/units", tag = "licenses", request_body = OwnUnits, security(("api_token" = [])),
     params(("id" = String, Path, description = "The license's id.")),
@@ -173,7 +215,7 @@ pub(super) async fn set_own_units(
     let own = ChangeUnits {
         license: named(&api, &caller, &text).await?,
         if_version: seen.or(request.value.if_version),
-        change: UnitChange::Own(request.value.own),
+        change: request.value.change(&api)?,
     };
     change(&api, &caller, &request.bytes, own).await
 }

@@ -19,7 +19,18 @@ pub(super) struct RuleWarning {
     problem: String,
 }
 
-pub(super) fn warnings(rules: &Rules, combine: bool) -> Vec<RuleWarning> {
+/// `is_unseen` says whether no token has shown a provider's group.
+pub(super) fn warnings(rules: &Rules, combine: bool, is_unseen: impl Fn(&str) -> bool) -> Vec<RuleWarning> {
+    let unseen =
+        (rules.groups.iter().enumerate()).filter(|(_, group)| group.members.is_none() && is_unseen(&group.name));
+    let unseen = unseen.map(|(place, group)| RuleWarning {
+        field: format!("groups[{place}].name"),
+        problem: format!(
+            "`{}` has not been in any user's token yet; if a member has started the application, compare the name with the \
+             provider's, which may be an id",
+            group.name
+        ),
+    });
     let of_rules = rules.rules.iter().enumerate();
     let of_rules = of_rules.map(|(place, rule)| (("rules", place, "match"), &rule.subjects));
     let of_groups = rules.groups.iter().enumerate();
@@ -37,6 +48,7 @@ pub(super) fn warnings(rules: &Rules, combine: bool) -> Vec<RuleWarning> {
     of_rules
         .chain(of_groups)
         .filter_map(warning)
+        .chain(unseen)
         .take(WARNINGS_MAX)
         .collect()
 }

@@ -191,7 +191,7 @@ fn license(ledger: &Ledger, id: LicenseId) -> Option<Value> {
         data["updates_until"] = json!(Timestamp(until));
     }
     for unit in ledger
-        .unit_terms(plan.id)
+        .unit_terms_of(id)
         .into_iter()
         .flat_map(|terms| terms.units.keys())
     {

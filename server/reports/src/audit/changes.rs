@@ -152,13 +152,15 @@ fn fields(command: &Command) -> Map<String, Value> {
             return fields;
         }
         Command::ChangeUnits(change) => {
-            let UnitChange::Own(amounts) = &change.change else {
-                return Map::new();
+            let field = |unit: &str, amount: Option<u32>| (format!("units.{unit}"), json!(amount));
+            return match &change.change {
+                UnitChange::Own(amounts) => amounts.iter().map(|(unit, amount)| field(unit, *amount)).collect(),
+                UnitChange::Define(units) => units
+                    .iter()
+                    .map(|(name, unit)| field(name, unit.map(|it| it.amount)))
+                    .collect(),
+                UnitChange::Add { .. } | UnitChange::EndAddition(_) => Map::new(),
             };
-            return amounts
-                .iter()
-                .map(|(unit, amount)| (format!("units.{unit}"), json!(amount)))
-                .collect();
         }
         Command::SetProvider(set) => {
             let name = match &set.provider {

@@ -59,6 +59,7 @@ pub(super) const fn departure(cause: Departure) -> &'static str {
         Departure::GaveUp => "gave_up",
         Departure::Lapsed => "lapsed",
         Departure::Refused => "refused",
+        Departure::Ended => "ended",
     }
 }
 
@@ -101,7 +102,7 @@ pub(super) fn changed_rules(put: &PutRules) -> String {
 /// The start or the end of an addition, in words.
 pub(super) fn addition(change: &UnitChange) -> Option<String> {
     match change {
-        UnitChange::Own(_) => None,
+        UnitChange::Own(_) | UnitChange::Define(_) => None,
         UnitChange::Add { unit, count, until } => Some(format!("{count} more {unit} until {}", Timestamp(*until))),
         UnitChange::EndAddition(no) => Some(format!("addition {} was ended", no.get())),
     }

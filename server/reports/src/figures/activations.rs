@@ -1,10 +1,10 @@
 //! The activations of a license, day by day.
 
 use axum::extract::State;
-use licensing::audit::{AuditEvent, AuditLeaf, Topic};
+use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use serde::Serialize;
-use storage::checkpoint::Order;
+use usher_analytics::DAY_MS;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Query};
 use usher_api::http::id::{self, Id};
@@ -18,11 +18,10 @@ use utoipa::ToSchema;
 use super::body::date;
 use super::query::PeriodQuery;
 use super::report::{Report, Table};
+use crate::history::activations;
+use crate::sites::days;
+use crate::sites::known::{self, Needs};
 use crate::state::ReportsApi;
-
-const DAY_MS: u64 = 86_400_000;
-const RECORDS_AT_ONCE: usize = 1_000;
-const RECORDS_MAX: usize = 2_000_000;
 
 /// The activations of a license in a period.
 #[derive(Debug, Serialize, ToSchema)]
@@ -33,6 +32,9 @@ pub(crate) struct ActivationsByDay {
     /// For a trial: the licenses that were first used in the period on a computer that had it. Missing otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
     converted: Option<usize>,
+    /// `true` if the license is granted to a site. Days that it has not reported are left out. Missing otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    at_site: Option<bool>,
     /// The days in UTC, in order.
     days: Vec<ActivationDay>,
 }
@@ -79,18 +81,14 @@ pub(super) async fn get_activations_by_day(
     Query(query): Query<PeriodQuery>,
 ) -> Result<Report<ActivationsByDay>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    let (now, kept_from, size, in_use) = api.cluster().ledger(|ledger| {
-        let in_use = ledger
-            .activation_terms_of(license)
-            .map_or(0, |_| ledger.seats_in_use(license));
-        let erased = usher_node::personal::erased_at(ledger, license).unwrap_or_default();
+    let read = |ledger: &Ledger| {
         (
             ledger.at(),
-            ledger.kept_from().sessions.max(erased),
-            ledger.audit_size(),
-            in_use,
+            activations::kept_from(ledger, license),
+            ledger.is_at_site(license),
         )
-    });
+    };
+    let (now, kept_from, is_at_site) = api.cluster().ledger(read);
     let to = query.to.map_or(now, |Timestamp(to)| to.min(now));
     let from = query
         .from
@@ -101,71 +99,36 @@ pub(super) async fn get_activations_by_day(
             "give a time before the end and before now, and at most 366 days earlier",
         ));
     }
-    let numbers = from.max(kept_from).ms() / DAY_MS..=to.ms() / DAY_MS;
-    // For each day: its new and its ended activations, and the number before the first of them.
-    let mut days: Vec<(u32, u32, Option<u32>)> = numbers.clone().map(|_| (0, 0, None)).collect();
-    let (mut after_period, mut read) = (None, 0);
-    let history = api.cluster().latest_history().await.map_err(ApiError::internal)?;
-    let start = history.audit_index_at(At::from_ms(numbers.start() * DAY_MS)).await;
-    let mut next = start.map_err(ApiError::internal)?;
-    while after_period.is_none() {
-        let topics = vec![Topic::Activations(license)];
-        let records = history
-            .audit_about(topics, next..size.max(next), Order::OldestFirst, RECORDS_AT_ONCE)
-            .await;
-        let records = records.map_err(ApiError::internal)?;
-        read += records.len();
-        if read > RECORDS_MAX {
-            return Err(ApiError::field(
-                "from",
-                "the period has too many records; choose a shorter one",
-            ));
-        }
-        for record in &records {
-            next = record.index + 1;
-            let (leaf, _) = AuditLeaf::decode(&record.leaf)
-                .map_err(ApiError::internal)?
-                .into_parts();
-            let (is_new, before) = match leaf.event {
-                AuditEvent::Activated { in_use, .. } => (true, in_use.saturating_sub(1)),
-                AuditEvent::Deactivated { in_use, .. } => (false, in_use + 1),
-                _ => continue,
-            };
-            let place = (leaf.at.ms() / DAY_MS).saturating_sub(*numbers.start());
-            let Some((activated, deactivated, first)) = days.get_mut(usize::try_from(place).unwrap_or(usize::MAX))
-            else {
-                after_period = Some(before);
-                break;
-            };
-            *if is_new { activated } else { deactivated } += 1;
-            first.get_or_insert(before);
-        }
-        if records.len() < RECORDS_AT_ONCE {
-            break;
-        }
-    }
-    let mut at_end = after_period.unwrap_or(in_use);
-    let newest_first = numbers
-        .rev()
-        .zip(days.into_iter().rev())
-        .map(|(number, (activated, deactivated, first))| {
-            let in_use = at_end;
-            at_end = first.unwrap_or(at_end);
-            ActivationDay {
-                day: date(number),
-                activated,
-                deactivated,
-                in_use,
-            }
-        });
-    let mut days: Vec<_> = newest_first.collect();
-    days.reverse();
+    let reported = api
+        .cluster()
+        .ledger(|ledger| known::periods(ledger, license, Needs::Days, &[]));
+    let with_site = |own: trust::ActivationDay| {
+        let (day, own) = (u64::from(own.day), [own.activated, own.deactivated, own.in_use]);
+        let is_reported = reported
+            .iter()
+            .any(|(from, to)| (from.ms() / DAY_MS..to.ms().div_ceil(DAY_MS)).contains(&day));
+        let at_site = is_reported
+            .then(|| days::imported(api.cluster(), license, day))
+            .flatten()
+            .unwrap_or_default();
+        let [activated, deactivated, in_use] =
+            [0, 1, 2].map(|place| own[place].saturating_add(at_site.activations[place]));
+        (!is_at_site || is_reported || own != [0; 3]).then(|| ActivationDay {
+            day: date(day),
+            activated,
+            deactivated,
+            in_use,
+        })
+    };
+    let days = activations::days(&api, license, (from, to), |_, _| {}).await?;
+    let days = days.into_iter().filter_map(with_site).collect();
     let is_trial = api.cluster().ledger(|ledger| ledger.is_trial(license));
     let conversions = || documents::each::<Conversion>(api.cluster(), None).map(|stored| stored.value);
     let is_counted = |conversion: &Conversion| conversion.trial == license && (from..=to).contains(&conversion.at);
     let body = ActivationsByDay {
         converted: is_trial.then(|| conversions().filter(is_counted).count()),
         license: Id(license),
+        at_site: is_at_site.then_some(true),
         kept_from: since(kept_from),
         days,
     };

@@ -35,6 +35,7 @@ use query::{FormatQuery, HoldSeconds, LocalQuery, MinutesAhead, MoreSeats, Perio
 use replay::{Question, replayed};
 use report::Report;
 
+pub use body::date;
 pub use query::schemas;
 
 /// The routes of this subject.
@@ -73,7 +74,12 @@ async fn about(api: &ReportsApi, license: LicenseId, history: &History) -> About
     let hours = Hour::of(history.period.from)..Hour::new(last.get() + 1);
     let counted = api.tally().refusals(api.cluster(), license, hours).await;
     let counted = counted.iter().map(|(.., calls)| calls).sum();
-    AboutFigure::of(license, history, counted)
+    AboutFigure::of(
+        license,
+        history,
+        counted,
+        api.cluster().ledger(|ledger| ledger.is_at_site(license)),
+    )
 }
 
 /// Show the exact peak of each hour, with the capacity and the refusals.

@@ -18,6 +18,8 @@ use super::query::{ChargebackQuery, LocalQuery, MinutesAhead};
 use super::report::Report;
 use crate::history::license_history::with_sites;
 use crate::history::sharing;
+use crate::sites::days;
+use crate::sites::known::Needs;
 use crate::state::ReportsApi;
 
 /// Like [`super::figure`], with the records of units and of the queue.
@@ -32,7 +34,7 @@ pub(super) async fn figure<T: Send + 'static>(
     let license = named(api, caller, license).await?;
     let [from, to] = [period.0, period.1].map(|time| time.map(|Timestamp(at)| at));
     let turn = caller.turn()?;
-    let history = with_sites(api, license, from, to).await?;
+    let history = with_sites(api, license, (from, to), Needs::Days).await?;
     let sharing = sharing::read(api, license, &history, to != Some(history.period.to), names).await?;
     let about = about(api, license, &history).await;
     let calculated = tokio::task::spawn_blocking(move || (make(&history, &sharing), turn)).await;
@@ -54,8 +56,16 @@ pub(super) async fn get_unit_usage(
     Query(query): Query<LocalQuery>,
 ) -> Result<Report<UnitUsage>, ApiError> {
     let MinutesAhead(ahead) = query.utc_offset;
+    let license = named(&api, &caller, &text).await?;
+    // A site reports days in UTC.
+    let ahead = if api.cluster().ledger(|ledger| ledger.is_at_site(license)) {
+        0
+    } else {
+        ahead
+    };
     let make = move |history: &History, sharing: &Sharing| units(history, sharing, ahead);
-    let (about, found) = figure(&api, &caller, &text, (query.from, query.to), &[], make).await?;
+    let (about, mut found) = figure(&api, &caller, &text, (query.from, query.to), &[], make).await?;
+    days::add_to(&mut found, api.cluster(), about.license.0);
     Ok(Report::of(query.format, UnitUsage::of(about, &found)))
 }
 

@@ -27,7 +27,8 @@ use super::cache::{Key, RECORDS_MAX};
 use super::period_records::{Bounds, PeriodRecords, too_many};
 use super::scan::{decode, scan};
 use super::sharing::visit_grants;
-use crate::sites::hours as usage;
+use crate::sites::hours;
+use crate::sites::known::{self, Needs};
 use crate::state::ReportsApi;
 
 /// The maximum period of a call.
@@ -48,7 +49,7 @@ struct LedgerFacts {
 }
 
 /// Calculates figures from a license's history, on a separate thread pool.
-pub async fn figures<T: Send + 'static>(
+pub(crate) async fn figures<T: Send + 'static>(
     api: &ReportsApi,
     turn: Arc<Turn>,
     license: LicenseId,
@@ -56,23 +57,31 @@ pub async fn figures<T: Send + 'static>(
     to: Option<At>,
     make: impl FnOnce(&History) -> T + Send + 'static,
 ) -> Result<(Arc<History>, T), ApiError> {
-    let history = with_sites(api, license, from, to).await?;
+    let history = with_sites(api, license, (from, to), Needs::Seats).await?;
     let shared = Arc::clone(&history);
     let calculated = tokio::task::spawn_blocking(move || (make(&shared), turn)).await;
     Ok((history, calculated.map_err(ApiError::internal)?.0))
 }
 
-/// A license's history, with the usage that a site has reported.
+/// A license's history, with the usage that a site has reported. While it is at a site, that is all that is known.
 pub(crate) async fn with_sites(
     api: &ReportsApi,
     license: LicenseId,
-    from: Option<At>,
-    to: Option<At>,
+    asked: (Option<At>, Option<At>),
+    needs: Needs,
 ) -> Result<Arc<History>, ApiError> {
-    let mut history = history(api, license, (from, to)).await?;
-    let at_site = usage::imported(api.cluster(), license);
+    let mut history = history(api, license, asked).await?;
+    let at_site = hours::imported(api.cluster(), license);
+    let reported = |ledger: &Ledger| {
+        ledger
+            .is_at_site(license)
+            .then(|| known::periods(ledger, license, needs, &at_site))
+    };
+    if let Some(reported) = api.cluster().ledger(reported) {
+        known::limit(Arc::make_mut(&mut history), &reported);
+    }
     if !at_site.is_empty() {
-        usage::add_to(Arc::make_mut(&mut history), &at_site);
+        hours::add_to(Arc::make_mut(&mut history), &at_site);
     }
     Ok(history)
 }

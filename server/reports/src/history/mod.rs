@@ -1,5 +1,6 @@
 //! History: reads the audit log for analytics, summarises usage, and manages retention.
 
+pub(crate) mod activations;
 pub(crate) mod cache;
 pub mod license_history;
 pub(crate) mod past_hours;

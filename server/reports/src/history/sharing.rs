@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use licensing::audit::{AuditEvent, LeafV1, Topic};
+use licensing::catalogue::OfflineMode;
 use licensing::id::{LicenseId, Seq, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::sharing::Counter;
-use licensing::time::At;
+use licensing::time::{At, Span};
 use storage::checkpoint::StateFile;
 use usher_analytics::history::History;
 use usher_analytics::shared::Sharing;
@@ -38,9 +39,15 @@ pub(crate) async fn read(
             .map(|name| (name.clone(), ledger.amount(license, &Counter::named(name))))
             .collect();
         let tickets: Vec<_> = ledger.tickets_of(license).cloned().collect();
-        (ledger.at(), ledger.audit_size(), amounts, tickets)
+        (
+            ledger.at(),
+            ledger.audit_size(),
+            amounts,
+            tickets,
+            silence(ledger, license),
+        )
     };
-    let (now, size, current, tickets) = api.cluster().ledger(look);
+    let (now, size, current, tickets, silence) = api.cluster().ledger(look);
     let (period, file) = (
         history.period,
         api.cluster().latest_history().await.map_err(ApiError::internal)?,
@@ -78,7 +85,14 @@ pub(crate) async fn read(
         sharing.take(leaf);
         sharing.bytes() <= left
     };
-    let has_period = scan_while(file, topics, within, bounds.within, take).await?;
+    let mut has_period = scan_while(file, topics, within.clone(), bounds.within, take).await?;
+    if has_period && !names.is_empty() {
+        let take = |_, leaf: &LeafV1| {
+            sharing.take_expiry(leaf, silence);
+            sharing.bytes() <= left
+        };
+        has_period = scan_while(file, vec![Topic::Seats(license)], within, bounds.within, take).await?;
+    }
     let take = |_, leaf: &LeafV1| {
         sharing.take_later(leaf, period.to);
         sharing.bytes() <= left
@@ -95,6 +109,15 @@ pub(crate) async fn read(
         sharing.take_ticket(ticket, period.to);
     }
     Ok(sharing)
+}
+
+/// How long a session of a license outlasts its last heartbeat, by the present terms.
+fn silence(ledger: &Ledger, license: LicenseId) -> Span {
+    let plan = ledger.license(license).and_then(|license| ledger.plan(license.plan));
+    plan.map_or(Span::default(), |plan| match plan.terms.offline {
+        OfflineMode::Reserved => plan.terms.ttl.max(plan.terms.grace),
+        OfflineMode::Strict | OfflineMode::Lenient => plan.terms.ttl,
+    })
 }
 
 /// Visits the records of the commands that granted some sessions.

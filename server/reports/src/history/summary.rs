@@ -157,7 +157,7 @@ impl Gathered {
         figures.in_use += u64::from(seats.in_use);
         figures.sessions += u64::from(seats.sessions);
         figures.ghosts += u64::from(seats.ghosts);
-        figures.waiting += u64::from(ledger.waiting(license.id));
+        figures.waiting += u64::from(ledger.asking(license.id));
         if is_active {
             let until = ledger
                 .dates(license.id)

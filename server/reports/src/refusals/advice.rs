@@ -17,7 +17,10 @@ pub(super) struct Now {
 impl Now {
     /// Whether a holder is a person, who may use several machines.
     const fn counts_people(self) -> bool {
-        matches!(self.holder, HolderPolicy::User | HolderPolicy::NamedUser)
+        matches!(
+            self.holder,
+            HolderPolicy::User | HolderPolicy::NamedUser | HolderPolicy::SystemUser
+        )
     }
 
     /// Why no refusal can be resolved at the moment.
@@ -73,6 +76,7 @@ pub(super) fn for_user(cause: Cause<'_>, now: Option<Now>) -> Vec<String> {
         }
         Cause::Copies if now.is_some() => steps(&["Close another copy of the application on this device."]),
         Cause::Copies => steps(&["Close another copy of the application."]),
+        Cause::Computers => steps(&["Close the application on one of your other computers."]),
         Cause::NotAssigned => {
             let room = now.map(|now| {
                 if now.has_room {
@@ -191,6 +195,10 @@ pub(super) fn for_staff(cause: Cause<'_>, now: Now, rule: Option<u32>, kept: Opt
         Cause::Copies => steps(&[
             "Ask the user to close another copy of the application on this machine.",
             "Or allow more sessions per machine in the plan (`--sessions-per-holder-max`).",
+        ]),
+        Cause::Computers => steps(&[
+            "Ask the user to close the application on another computer. People who share an account name count as one user.",
+            "Or allow more computers per user in the plan (`--computers-per-user`).",
         ]),
         Cause::NotAssigned if now.has_room => steps(&["Assign a seat to this address.", WITHOUT_NAMES]),
         Cause::NotAssigned => steps(&[

@@ -20,6 +20,8 @@ pub(crate) enum Cause<'a> {
     TrialsFull,
     OfflineApps,
     Copies,
+    /// A system user ran on as many computers as the plan allows.
+    Computers,
     NotAssigned,
     /// The user's token had no verified address, to which a seat could be assigned.
     NoAddress,
@@ -70,6 +72,7 @@ impl<'a> Cause<'a> {
             Rejection::SeatLimitReached { limit, .. } => Self::full(kind, *limit),
             Rejection::GhostLimitReached { .. } => Self::OfflineApps,
             Rejection::HolderLimitReached { .. } => Self::Copies,
+            Rejection::ComputerLimitReached { .. } => Self::Computers,
             Rejection::SeatNotAssigned { email: Some(_), .. } => Self::NotAssigned,
             Rejection::SeatNotAssigned { email: None, .. } => Self::NoAddress,
             Rejection::UserRequired => Self::NotSignedIn,
@@ -142,6 +145,7 @@ impl<'a> Cause<'a> {
             Self::TrialsFull => "The trial had no room for another computer",
             Self::OfflineApps => "Too many devices were offline",
             Self::Copies => "Too many copies at once",
+            Self::Computers => "The user ran it on too many computers",
             Self::NotAssigned => "No seat was assigned to this person",
             Self::NoAddress => "The user had no confirmed e-mail address",
             Self::NotSignedIn => "No user was signed in",
@@ -175,7 +179,7 @@ impl<'a> Cause<'a> {
                 Code::SeatLimitReached
             }
             Self::OfflineApps => Code::GhostLimitReached,
-            Self::Copies => Code::HolderLimitReached,
+            Self::Copies | Self::Computers => Code::HolderLimitReached,
             Self::NotAssigned | Self::NoAddress => Code::SeatNotAssigned,
             Self::NotSignedIn => Code::UserRequired,
             Self::UnitsInUse(_) => Code::UnitLimitReached,

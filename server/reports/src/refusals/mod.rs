@@ -210,6 +210,7 @@ impl Refused {
                 limit, in_use, ghosts, ..
             } => Some((limit, in_use + ghosts)),
             Rejection::SeatNotAssigned { seats, assigned, .. } => Some((seats, assigned)),
+            Rejection::ComputerLimitReached { limit } => Some((limit, limit)),
             _ => None,
         }
     }

@@ -15,26 +15,36 @@ use usher_node::documents::{self, Document, Stored, Transaction, id_of};
 const HOUR_MS: u64 = 3_600_000;
 
 /// The hours in one document.
-pub const BLOCK_HOURS: u32 = 30 * 24;
+pub(super) const BLOCK_HOURS: u32 = 30 * 24;
 
 /// The number of documents per license. A new block replaces the one from about two years before.
 const BLOCKS: u32 = 26;
 
 /// The usage of several pools together.
 #[derive(Default)]
-pub struct Total {
+pub(super) struct Total {
     /// Each change of the seats in use.
     changes: Vec<(At, i64)>,
     hours: BTreeMap<u32, UsedHour>,
 }
 
 impl Total {
-    pub fn add(&mut self, pool: &History) {
+    /// Adds a pool with floating seats.
+    pub(super) fn add(&mut self, pool: &History) {
         let mut before = 0;
         for step in pool.steps() {
-            self.changes.push((step.at, i64::from(step.in_use) - before));
+            self.change(step.at, i64::from(step.in_use) - before);
             before = i64::from(step.in_use);
         }
+        self.add_counts(pool);
+    }
+
+    pub(super) fn change(&mut self, at: At, seats: i64) {
+        self.changes.push((at, seats));
+    }
+
+    /// Adds only the sessions and refusals of a pool.
+    pub(super) fn add_counts(&mut self, pool: &History) {
         for event in &pool.events {
             let hour = Hour::of(event.at).get();
             match event.what {
@@ -46,18 +56,9 @@ impl Total {
     }
 
     /// The hours with usage up to `end`. Their peaks are those of the sum, which can be less than the sum of the peaks.
-    pub fn hours(mut self, end: At) -> Vec<UsedHour> {
-        let mut changes = std::mem::take(&mut self.changes);
-        // Within one millisecond, releases count first.
-        changes.sort_unstable();
-        let ends = changes.iter().skip(1).map(|(at, _)| *at).chain([end]);
-        let mut in_use = 0_i64;
-        for ((from, change), to) in changes.iter().zip(ends) {
-            in_use += change;
-            let Ok(seats @ 1..) = u32::try_from(in_use) else {
-                continue;
-            };
-            for hour in Hour::of(*from).get()..=Hour::of(to).get() {
+    pub(super) fn hours(mut self, end: At) -> Vec<UsedHour> {
+        for (from, to, seats) in levels(std::mem::take(&mut self.changes), end) {
+            for hour in Hour::of(from).get()..=Hour::of(to).get() {
                 let used = self.hour(hour);
                 used.peak = used.peak.max(seats);
             }
@@ -75,6 +76,23 @@ impl Total {
     }
 }
 
+/// The times in which the sum of some changes is positive: their first and last moment, and the sum.
+pub(super) fn levels(mut changes: Vec<(At, i64)>, end: At) -> impl Iterator<Item = (At, At, u32)> {
+    // Within one millisecond, releases count first.
+    changes.sort_unstable();
+    let (mut changes, mut sum) = (changes.into_iter().peekable(), 0_i64);
+    let levels = std::iter::from_fn(move || {
+        let (from, change) = changes.next()?;
+        sum += change;
+        Some((
+            from,
+            changes.peek().map_or(end, |(at, _)| *at),
+            u32::try_from(sum.max(0)).unwrap_or(u32::MAX),
+        ))
+    });
+    levels.filter(|(.., sum)| *sum > 0)
+}
+
 /// Imported hours with their peaks, sessions and refusals.
 #[derive(Default, Serialize, Deserialize)]
 struct Block {
@@ -90,7 +108,7 @@ fn block_id(license: LicenseId, block: u32) -> DocumentId {
 }
 
 /// Stores the hours of one block. No number is lowered, so reports may overlap and be imported in any order.
-pub fn import(ledger: &Ledger, license: LicenseId, number: u32, hours: &[UsedHour]) -> Transaction {
+pub(super) fn import(ledger: &Ledger, license: LicenseId, number: u32, hours: &[UsedHour]) -> Transaction {
     let id = block_id(license, number);
     let (revision, block) = documents::get::<Block>(ledger, id)
         .map(|stored| (stored.revision, stored.value))

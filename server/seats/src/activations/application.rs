@@ -6,9 +6,8 @@ use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use licensing::activation::{CheckPermit, EndActivation, Mover, Part, Presented};
-use licensing::actor::Actor;
 use licensing::catalogue::LicenseStatus;
-use licensing::command::{Command, Proposal};
+use licensing::command::Command;
 use licensing::id::{ActivationNo, LicenseId};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Applied, Kind, Outcome, Rejection};
@@ -35,6 +34,7 @@ use super::hardware::Candidates;
 use super::permit::{Asked, Permit, permit, recognise};
 use crate::acquire::license_of;
 use crate::after_recovery::soften;
+use crate::call::by_client;
 use crate::headers::ClientHeaders;
 use crate::measured::{CallKind, measured};
 use crate::refusal::{machines, refused};
@@ -106,15 +106,6 @@ impl PermitRequest {
             },
             candidates,
         ))
-    }
-}
-
-fn by_client(api: &Api, command: Command) -> Proposal {
-    Proposal {
-        actor: Actor::Client,
-        request: None,
-        not_after: Some(api.valid_until()),
-        command,
     }
 }
 

@@ -5,6 +5,7 @@ use axum::extract::State;
 use licensing::command::Command;
 use licensing::ledger::Ledger;
 use licensing::site::PutGrant;
+use licensing::version::Feature;
 use serde::Serialize;
 use trust::{GrantClaims, SiteFileError, VerifyError};
 use usher_api::Api;
@@ -18,6 +19,7 @@ use utoipa::ToSchema;
 
 use super::file::{SiteFile, impossible, invalid};
 use super::pools::{Pool, pools, reductions};
+use super::usage::REPORT_BYTES_MAX;
 use crate::view::SiteGrant;
 use crate::{expiry, request, spare_seats, terms};
 
@@ -89,7 +91,7 @@ pub(super) async fn request_grant(
 pub(super) async fn install_grant(
     State(api): State<ReportsApi>,
     caller: Caller,
-    body: Json<SiteFile>,
+    body: Json<SiteFile, REPORT_BYTES_MAX>,
 ) -> Result<Answer<InstalledGrant>, ApiError> {
     let file = crate::file_text(&body.value.file);
     let claims = verified(&api, &file)?;
@@ -114,8 +116,11 @@ fn install(api: &Api, claims: &GrantClaims, file: &str) -> Result<Command, ApiEr
     let licenses: Vec<_> = licenses
         .collect::<Option<_>>()
         .ok_or_else(|| invalid("a license has a malformed id"))?;
+    if claims.version.is_some() {
+        api.require(Feature::WholeGrants, "file")?;
+    }
     for license in &licenses {
-        api.require(license.settings.needs(), "file")?;
+        api.require(license.needs(), "file")?;
     }
     let (serial, file) = (claims.serial, file.into());
     Ok(PutGrant { serial, file, licenses }.into())

@@ -2,7 +2,6 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::catalogue::{License, LicenseStatus};
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
 use licensing::sharing::Tenure;
@@ -27,7 +26,7 @@ use super::list::{Known, Site};
 use crate::issue::{Contents, DEFAULT_LIFE, Issuer};
 use crate::lineage::{Divergence, Request};
 use crate::record::{AtSite, Refused, SiteRecord, mark, mark_id, site_id};
-use crate::terms;
+use crate::terms::{self, active};
 
 const NOT_FOR_SITES: &str = "this cluster's certificate does not allow it to issue grants; create one with `usher key \
     certify --sites` where the root key is, and install it with `usher key install`";
@@ -41,7 +40,7 @@ pub(crate) struct NewGrant {
     /// The text of the site's request file.
     #[schema(pattern = r"^[\s\S]*$")]
     file: String,
-    /// Licenses of one customer, with different plans. Default for a renewal: the active ones of those chosen before.
+    /// Licenses of one customer; those of one plan add up. Default for a renewal: the active ones of those chosen before.
     #[schema(max_items = 16)]
     #[serde(default)]
     licenses: Vec<id::LicenseId>,
@@ -229,7 +228,7 @@ impl<'a> Case<'a> {
                 .collect()
         };
         let licenses = chosen.unwrap_or_else(|| cluster.ledger(still_active));
-        let contents = cluster.ledger(|ledger| contents(ledger, &licenses, self.now.after(record.life)))?;
+        let contents = cluster.ledger(|ledger| contents(ledger, &licenses, &before, self.now.after(record.life)))?;
         let issuer = Issuer {
             key: signer.key(),
             certificate: &certificate,
@@ -303,17 +302,12 @@ impl<'a> Case<'a> {
     }
 }
 
-fn active(ledger: &Ledger, id: LicenseId) -> Option<&License> {
-    let is_current =
-        |license: &License| (license.starts_at..license.expires_at.unwrap_or(terms::NEVER)).contains(&ledger.at());
-    ledger
-        .license(id)
-        .filter(|license| license.status == LicenseStatus::Active && is_current(license))
-}
-
-fn contents(ledger: &Ledger, ids: &[LicenseId], until: At) -> Result<Contents, ApiError> {
+fn contents(ledger: &Ledger, ids: &[LicenseId], before: &[LicenseId], until: At) -> Result<Contents, ApiError> {
     let wrong = |problem: &str| ApiError::field("licenses", problem);
     let find = |id: &LicenseId| active(ledger, *id).ok_or_else(|| wrong(&format!("{id} is not an active license")));
+    if let Some((_, twice)) = ids.iter().enumerate().find(|(place, id)| ids[..*place].contains(id)) {
+        return Err(wrong(&format!("{twice} is named twice")));
+    }
     let licenses = ids.iter().map(find).collect::<Result<Vec<_>, _>>()?;
     let customer = licenses.first().and_then(|first| ledger.customer(first.customer));
     let customer =
@@ -333,6 +327,8 @@ fn contents(ledger: &Ledger, ids: &[LicenseId], until: At) -> Result<Contents, A
     Ok(Contents {
         customer: customer.name.to_string(),
         licenses,
+        new: ids.iter().filter(|id| !before.contains(id)).copied().collect(),
+        version: ledger.cluster_version(),
         until,
     })
 }

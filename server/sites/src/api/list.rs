@@ -3,10 +3,8 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::catalogue::PlanSetting;
-use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
-use trust::{GrantClaims, GrantedLicense};
+use trust::GrantClaims;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
@@ -20,7 +18,8 @@ use usher_node::documents::{self, Document, Stored, Transaction};
 use usher_reports::state::ReportsApi;
 use utoipa::{IntoParams, ToSchema};
 
-use crate::lineage::{Divergence, UNSTATED_VERSION};
+use crate::lineage::Divergence;
+use crate::notices;
 use crate::record::{Refused, SiteRecord, mark, site_id};
 use crate::view::{SiteGrant, UsageSummary};
 
@@ -42,7 +41,7 @@ pub(crate) struct Site {
     /// How many such requests were allowed.
     allowed: u32,
     /// The last imported usage report.
-    usage: Option<UsageSummary>,
+    pub(super) usage: Option<UsageSummary>,
     /// What its licenses have here and lack in the grant, as sentences.
     notices: Vec<String>,
 }
@@ -92,14 +91,7 @@ impl Known {
     }
 
     pub(super) fn shown(self, api: &Api) -> Site {
-        let notices = |ledger: &Ledger| {
-            self.grant
-                .licenses
-                .iter()
-                .flat_map(|granted| lacking(ledger, granted))
-                .collect()
-        };
-        let notices = api.cluster().ledger(notices);
+        let notices = notices::of_site(api, &self.stored.value, &self.grant);
         let record = self.stored.value;
         Site {
             id: self.grant.cluster.to_string(),
@@ -110,29 +102,9 @@ impl Known {
             self_renewal: record.self_renewal,
             allowed: record.allowed,
             usage: record.usage,
-            notices,
+            notices: notices.into_iter().map(|notice| notice.text).collect(),
         }
     }
-}
-
-/// A sentence for each setting of a license's plan that its grant lacks, among those that not every site can read.
-fn lacking(ledger: &Ledger, granted: &GrantedLicense) -> Vec<String> {
-    let license = granted.id.as_str().parse().ok().and_then(|id| ledger.license(id));
-    let mut settings = license.map_or_else(Vec::new, |license| ledger.plan_settings(license.plan).to_list());
-    // The grant has the date that follows from it.
-    settings.retain(|setting| !matches!(setting, PlanSetting::UpdatesDays(_)));
-    let in_grant = crate::terms::settings(granted).to_list();
-    settings.retain(|setting| setting.needs().since() > UNSTATED_VERSION && !in_grant.contains(setting));
-    let plan = license.and_then(|license| ledger.plan(license.plan));
-    let sentence = |setting: &PlanSetting| {
-        format!(
-            "The grant lacks the {} of the plan {}. The site gets it with its next renewal, unless it still runs a release \
-             without it or has not finished its upgrade.",
-            setting.name().replace('_', " "),
-            plan.map_or(granted.plan.as_str(), |plan| &plan.name),
-        )
-    };
-    settings.iter().map(sentence).collect()
 }
 
 /// The page to show.

@@ -41,6 +41,9 @@ pub(crate) struct Pool {
     /// The seats that it takes from the grant.
     seats: u32,
     in_use: u32,
+    /// `true` if it is revoked. It is listed while it has seats in use. Missing otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revoked: Option<bool>,
     /// What it takes of the granted units. Missing without units.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     #[schema(required = false)]
@@ -71,12 +74,14 @@ pub(crate) struct NewPool {
     units: Counts,
 }
 
-/// The pools that are not revoked, by name.
+/// The pools by name, without the revoked ones that hold no seat.
 pub(super) fn pools(ledger: &Ledger) -> Vec<Pool> {
     let pool = |id: &LicenseId| {
-        let license = ledger
-            .license(*id)
-            .filter(|license| !matches!(license.status, LicenseStatus::Revoked { .. }))?;
+        let license = ledger.license(*id)?;
+        let is_revoked = matches!(license.status, LicenseStatus::Revoked { .. });
+        if is_revoked && ledger.seats_in_use(*id) == 0 {
+            return None;
+        }
         let plan = ledger.plan(license.plan)?;
         let unit = |name: &Arc<str>| {
             let (amount, in_use) = (
@@ -95,6 +100,7 @@ pub(super) fn pools(ledger: &Ledger) -> Vec<Pool> {
             plan: format!("{}:{}", ledger.product(plan.product)?.code, plan.code),
             seats: ledger.pooled_seats(*id),
             in_use: ledger.seats_in_use(*id),
+            revoked: is_revoked.then_some(true),
             units: names.map(unit).collect(),
         })
     };
@@ -120,6 +126,12 @@ pub(super) fn reductions(before: &[Pool], after: &[Pool]) -> Vec<String> {
             .filter_map(|(name, unit)| Some((&**name, old.units.get(name)?.amount, unit.amount)));
         let all = [(Counter::SEATS, old.seats, pool.seats)].into_iter().chain(units);
         notices.extend(all.filter(|(_, had, has)| has < had).map(|(what, had, has)| {
+            let is_unlimited = what == Counter::SEATS && had >= usher_api::counting::UNLIMITED;
+            let had = if is_unlimited {
+                "unlimited".to_owned()
+            } else {
+                had.to_string()
+            };
             format!(
                 "The grant has reduced the {what} of the pool {} from {had} to {has}.",
                 pool.name

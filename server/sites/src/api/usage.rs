@@ -8,9 +8,10 @@ use axum::extract::State;
 use licensing::history::days_before;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
+use licensing::sharing::{UNITS_MAX, is_unit_name};
 use licensing::time::{At, Hour, Span};
 use serde::{Deserialize, Serialize};
-use trust::{GrantedLicense, LicenseUsage, PublicKey, UsageClaims, UsedHour};
+use trust::{GrantedLicense, LicenseUsage, PublicKey, UsageClaims, UsedDays};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{Json, MaybeJson};
@@ -18,8 +19,8 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::time::{Timestamp, end};
 use usher_node::documents::Transaction;
 use usher_node::signer::{point, seconds};
-use usher_reports::history::license_history::{PERIOD_MAX, figures};
-use usher_reports::sites::hours::{BLOCK_HOURS, Total, import};
+use usher_reports::history::license_history::PERIOD_MAX;
+use usher_reports::sites::{self, report::usage_of_pools};
 use usher_reports::state::ReportsApi;
 use utoipa::ToSchema;
 
@@ -89,7 +90,7 @@ pub(super) async fn report_site_usage(
     }
     let (from, mut licenses) = (from.max(kept_from), Vec::new());
     for license in &grant.licenses {
-        licenses.push(usage_of(&api, license, from, to).await?);
+        licenses.push(usage_of(&api, license, (from, to), grant.version.is_some()).await?);
     }
     let claims = UsageClaims {
         cluster: api.signer().cluster(),
@@ -106,7 +107,13 @@ pub(super) async fn report_site_usage(
     }))
 }
 
-async fn usage_of(api: &ReportsApi, license: &GrantedLicense, from: At, to: At) -> Result<LicenseUsage, ApiError> {
+/// `with_days` says whether the vendor reads units and activations.
+async fn usage_of(
+    api: &ReportsApi,
+    license: &GrantedLicense,
+    period: (At, At),
+    with_days: bool,
+) -> Result<LicenseUsage, ApiError> {
     // By plan, so that pools that were revoked under an earlier grant count too.
     let pools = |ledger: &Ledger| -> Option<Vec<LicenseId>> {
         let plan = ledger.plan_by_code(
@@ -121,18 +128,18 @@ async fn usage_of(api: &ReportsApi, license: &GrantedLicense, from: At, to: At) 
                 .collect(),
         )
     };
-    let mut total = Total::default();
-    for pool in api.cluster().ledger(pools).unwrap_or_default() {
-        let add = move |history: &_| {
-            total.add(history);
-            total
-        };
-        (_, total) = figures(api, api.read_turn(None).await?.into(), pool, Some(from), Some(to), add).await?;
-    }
+    let pools = api.cluster().ledger(pools).unwrap_or_default();
+    let (hours, days) = usage_of_pools(api, &pools, period).await?;
+    let of_seats = |it: &trust::GrantedAddition| {
+        let units = std::collections::BTreeMap::new();
+        (it.seats > 0).then_some(trust::GrantedAddition { units, ..*it })
+    };
     Ok(LicenseUsage {
         id: license.id.clone(),
         seats: license.seats,
-        hours: total.hours(At::from_ms(to.ms() - 1)),
+        additions: license.additions.iter().filter_map(of_seats).collect(),
+        hours,
+        days: with_days.then_some(days),
     })
 }
 
@@ -152,20 +159,16 @@ pub(super) async fn import_site_usage(
     let mut known = check_report(&api, key, &claims).map_err(invalid)?;
     for license in &claims.licenses {
         let id = license.id.as_str().parse::<LicenseId>().map_err(invalid)?;
-        let block = |used: &UsedHour| used.hour / BLOCK_HOURS;
-        let blocks: Vec<_> = license.hours.chunk_by(|one, next| block(one) == block(next)).collect();
-        for hours in blocks {
-            let transaction = api
-                .cluster()
-                .ledger(|ledger| import(ledger, id, block(&hours[0]), hours));
-            transaction.commit(api.cluster(), &*api.config().seams.entropy).await?;
-        }
+        sites::import(&api, id, license, (point(claims.from), point(claims.to))).await?;
     }
-    known.stored.value.usage = Some(UsageSummary::of(&claims));
+    let totals = UsageSummary::of(&claims);
+    known.stored.value.usage = Some(totals.clone().without_units());
     let mut transaction = Transaction::default();
     transaction.update(&known.stored).audit("import_site_usage", Some(site));
     caller.commit(&api, &body.bytes, transaction).await?;
-    Ok(Answer(known.shown(&api)))
+    let mut site = known.shown(&api);
+    site.usage = Some(totals);
+    Ok(Answer(site))
 }
 
 /// Returns the site that made a report. It may report only on its own licenses, and only a limited period.
@@ -179,7 +182,7 @@ pub(super) fn check_report(api: &Api, key: PublicKey, claims: &UsageClaims) -> a
     );
     let period = Hour::of(from).get()..=Hour::of(to).get();
     let mut granted: BTreeSet<_> = known.stored.value.licenses.iter().map(ToString::to_string).collect();
-    for LicenseUsage { id, hours, .. } in &claims.licenses {
+    for LicenseUsage { id, hours, days, .. } in &claims.licenses {
         ensure!(
             granted.remove(id.as_str()),
             "{id} is not a license of this site; `usher grant inspect` shows the report"
@@ -188,6 +191,19 @@ pub(super) fn check_report(api: &Api, key: PublicKey, claims: &UsageClaims) -> a
             hours.is_sorted_by(|one, next| one.hour < next.hour)
                 && hours.iter().all(|used| period.contains(&used.hour)),
             "the hours of {id} are not in order, or not in the period"
+        );
+        let is_in_period = |day: u32| (period.start() / 24..=period.end() / 24).contains(&day);
+        let is_valid = |days: &UsedDays| {
+            let of_units = days.units.values().flatten().map(|it| it.day);
+            days.units.len() <= UNITS_MAX
+                && days.units.keys().all(|name| is_unit_name(name))
+                && of_units
+                    .chain(days.activations.iter().map(|it| it.day))
+                    .all(is_in_period)
+        };
+        ensure!(
+            days.iter().all(is_valid),
+            "{id} has days outside the period, or units that no license can have"
         );
     }
     Ok(known)

@@ -36,6 +36,14 @@ export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values
             </Button>
           )}
         </div>
+        {form.values.holder === 'system_user' && (
+          <NumberInput
+            label="Computers one account may use"
+            description="At the same time, on one seat"
+            min={1}
+            {...form.getInputProps('computers_per_user')}
+          />
+        )}
         <NumberInput
           label="App reports every"
           description="Interval of heartbeats"

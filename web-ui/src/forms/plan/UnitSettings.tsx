@@ -1,6 +1,7 @@
 // The units of a plan, such as cores, and the counted features that cost some of them.
 import { Button, CloseButton, Group, Input, NumberInput, Select, Stack, TextInput } from '@mantine/core';
 import type { UseFormReturnType } from '@mantine/form';
+import { useNameSearch } from '../../sharing/useUnitSearch';
 import type { Values } from './values';
 
 const NUMBER = { allowDecimal: false, allowNegative: false, thousandSeparator: ',', w: 130 };
@@ -24,10 +25,16 @@ export function UnitSettings({ form, isNew }: { form: UseFormReturnType<Values>;
   const addUnit = () => {
     // Otherwise a job that crashes would keep its units for the whole grace.
     if (isNew && units.length === 0) form.setFieldValue('offline', 'strict');
+    // A strict job loses its units in an outage that is longer than the time from a heartbeat to the ttl.
+    if (isNew && units.length === 0 && !form.isDirty('heartbeat_seconds') && !form.isDirty('ttl_seconds'))
+      form.setFieldValue('heartbeat_seconds', 60);
     form.insertListItem('units', { name: '', amount: '', counting: 'sum' });
   };
   const addFeature = () => form.insertListItem('counted_features', { name: '', cost: '', unit: names[0] ?? '' });
   const { errors } = form;
+  const ofUnits = useNameSearch(units.map(({ name }) => name));
+  const ofFeatures = useNameSearch(counted_features.map(({ name }) => name));
+  const hasError = (row: string) => Object.keys(errors).some((input) => input.startsWith(row));
   return (
     <Input.Wrapper
       label="Units"
@@ -36,61 +43,71 @@ export function UnitSettings({ form, isNew }: { form: UseFormReturnType<Values>;
       error={errors.units ?? errors.counted_features}
     >
       <Stack gap="xs" my={6}>
-        {units.map((_, place) => (
-          <Group key={place} gap="xs" align="start">
-            <TextInput
-              aria-label={`Name of unit ${place + 1}`}
-              placeholder="cores"
-              flex="1 1 6rem"
-              {...form.getInputProps(`units.${place}.name`)}
-            />
-            <NumberInput
-              aria-label={`Amount of unit ${place + 1}`}
-              placeholder="Amount"
-              {...NUMBER}
-              {...form.getInputProps(`units.${place}.amount`)}
-            />
-            <Select
-              aria-label={`Counting of unit ${place + 1}`}
-              allowDeselect={false}
-              data={COUNTING}
-              {...form.getInputProps(`units.${place}.counting`)}
-            />
-            <CloseButton
-              mt={4}
-              aria-label={`Remove unit ${place + 1}`}
-              onClick={() => form.removeListItem('units', place)}
-            />
-          </Group>
-        ))}
-        {counted_features.map((_, place) => (
-          <Group key={place} gap="xs" align="start">
-            <TextInput
-              aria-label={`Name of feature ${place + 1}`}
-              placeholder="solver"
-              flex="1 1 6rem"
-              {...form.getInputProps(`counted_features.${place}.name`)}
-            />
-            <NumberInput
-              aria-label={`Cost of feature ${place + 1}`}
-              placeholder="Cost"
-              prefix="costs "
-              {...NUMBER}
-              {...form.getInputProps(`counted_features.${place}.cost`)}
-            />
-            <Select
-              aria-label={`Unit of feature ${place + 1}`}
-              allowDeselect={false}
-              data={names}
-              {...form.getInputProps(`counted_features.${place}.unit`)}
-            />
-            <CloseButton
-              mt={4}
-              aria-label={`Remove feature ${place + 1}`}
-              onClick={() => form.removeListItem('counted_features', place)}
-            />
-          </Group>
-        ))}
+        {ofUnits.search}
+        {units.map(
+          (_, place) =>
+            (ofUnits.shown.has(place) || hasError(`units.${place}.`)) && (
+              <Group key={place} gap="xs" align="start" onFocus={() => ofUnits.keep(place)}>
+                <TextInput
+                  aria-label={`Name of unit ${place + 1}`}
+                  placeholder="cores"
+                  flex="1 1 6rem"
+                  {...form.getInputProps(`units.${place}.name`)}
+                />
+                <NumberInput
+                  aria-label={`Amount of unit ${place + 1}`}
+                  placeholder="Amount"
+                  {...NUMBER}
+                  {...form.getInputProps(`units.${place}.amount`)}
+                />
+                <Select
+                  aria-label={`Counting of unit ${place + 1}`}
+                  allowDeselect={false}
+                  data={COUNTING}
+                  {...form.getInputProps(`units.${place}.counting`)}
+                />
+                <CloseButton
+                  mt={4}
+                  aria-label={`Remove unit ${place + 1}`}
+                  onClick={() => form.removeListItem('units', place)}
+                />
+              </Group>
+            ),
+        )}
+        {ofFeatures.search}
+        {counted_features.map(
+          (_, place) =>
+            (ofFeatures.shown.has(place) || hasError(`counted_features.${place}.`)) && (
+              <Group key={place} gap="xs" align="start" onFocus={() => ofFeatures.keep(place)}>
+                <TextInput
+                  aria-label={`Name of feature ${place + 1}`}
+                  placeholder="solver"
+                  flex="1 1 6rem"
+                  {...form.getInputProps(`counted_features.${place}.name`)}
+                />
+                <NumberInput
+                  aria-label={`Cost of feature ${place + 1}`}
+                  placeholder="Cost"
+                  prefix="costs "
+                  {...NUMBER}
+                  {...form.getInputProps(`counted_features.${place}.cost`)}
+                />
+                <Select
+                  aria-label={`Unit of feature ${place + 1}`}
+                  allowDeselect={false}
+                  data={names}
+                  searchable={Boolean(ofUnits.search)}
+                  limit={50}
+                  {...form.getInputProps(`counted_features.${place}.unit`)}
+                />
+                <CloseButton
+                  mt={4}
+                  aria-label={`Remove feature ${place + 1}`}
+                  onClick={() => form.removeListItem('counted_features', place)}
+                />
+              </Group>
+            ),
+        )}
         <Group gap="xs">
           <Button variant="default" size="compact-sm" onClick={addUnit}>
             Add a unit

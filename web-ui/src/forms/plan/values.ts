@@ -30,6 +30,7 @@ export function toValues(plan?: Plan) {
     seats: (plan?.seats ?? PRESETS.floating.seats) as Optional,
     updates_days: (plan?.updates_days ?? '') as Optional,
     holder: plan?.holder ?? PRESETS.floating.holder,
+    computers_per_user: plan?.computers_per_user ?? 3,
     overage_max: plan?.overage_max ?? 0,
     ttl_seconds: plan?.ttl_seconds ?? 360,
     heartbeat_seconds: plan?.heartbeat_seconds ?? 300,
@@ -63,6 +64,7 @@ export const canStartOffline = ({ offline, grace_hours, ghosts_max, units }: Val
 
 const sessionTerms = (values: Values) => ({
   holder: values.holder,
+  ...(values.holder === 'system_user' && { computers_per_user: values.computers_per_user }),
   overage_max: values.overage_max,
   ttl_seconds: values.ttl_seconds,
   heartbeat_seconds: values.heartbeat_seconds,

@@ -42,6 +42,8 @@ pub(crate) struct Chargeback {
     by: ChargebackBy,
     /// The units that were used in the period.
     units: Vec<String>,
+    /// The counted features that were named in the period. Their cost is a part of the units' hours.
+    features: Vec<String>,
     items: Vec<ChargebackRow>,
 }
 
@@ -56,6 +58,12 @@ pub(crate) struct ChargebackRow {
     seat_hours: f64,
     /// The same for each unit that it used.
     unit_hours: BTreeMap<String, f64>,
+    /// The same for each counted feature that it named.
+    feature_hours: BTreeMap<String, f64>,
+    /// The sessions that expired, such as those of killed jobs.
+    expired_sessions: u64,
+    /// For `seats` and for each unit: the part of the hours between the last heartbeat of such a session and its expiry.
+    expired_hours: BTreeMap<String, f64>,
 }
 
 impl Chargeback {
@@ -64,26 +72,49 @@ impl Chargeback {
         by: ChargebackBy,
         accounts: BTreeMap<Option<Arc<str>>, Account>,
     ) -> Self {
+        let shown = |hours: &BTreeMap<Arc<str>, f64>| {
+            hours
+                .iter()
+                .map(|(name, hours)| (name.to_string(), rounded(*hours)))
+                .collect()
+        };
         let row = |(name, mut account): (Option<Arc<str>>, Account)| ChargebackRow {
             name: name.as_deref().map(str::to_owned),
             sessions: account.sessions,
             seat_hours: rounded(account.hours.remove(Counter::SEATS).unwrap_or(0.0)),
-            unit_hours: account
-                .hours
-                .iter()
-                .map(|(unit, hours)| (unit.to_string(), rounded(*hours)))
-                .collect(),
+            unit_hours: shown(&account.hours),
+            feature_hours: shown(&account.feature_hours),
+            expired_sessions: account.expired,
+            expired_hours: shown(&account.expired_hours),
         };
         let mut items: Vec<_> = accounts.into_iter().map(row).collect();
         items.sort_by_key(|item| item.name.is_none());
-        let units: BTreeSet<_> = items.iter().flat_map(|item| item.unit_hours.keys()).collect();
         Self {
             about,
             by,
-            units: units.into_iter().cloned().collect(),
+            units: names(&items, |item| &item.unit_hours),
+            features: names(&items, |item| &item.feature_hours),
             items,
         }
     }
+
+    /// The further columns: those of the units, of the counted features, and of the expired time if there is any.
+    fn hours(&self) -> Vec<(String, &'static str, Hours)> {
+        let kinds: [(_, Hours); 3] = [
+            ("hours", |item| &item.unit_hours),
+            ("hours", |item| &item.feature_hours),
+            ("expired_hours", |item| &item.expired_hours),
+        ];
+        let columns = |(suffix, of)| names(&self.items, of).into_iter().map(move |name| (name, suffix, of));
+        kinds.into_iter().flat_map(columns).collect()
+    }
+}
+
+type Hours = fn(&ChargebackRow) -> &BTreeMap<String, f64>;
+
+fn names(items: &[ChargebackRow], of: Hours) -> Vec<String> {
+    let names: BTreeSet<_> = items.iter().flat_map(|item| of(item).keys()).collect();
+    names.into_iter().cloned().collect()
 }
 
 impl Table for Chargeback {
@@ -98,19 +129,21 @@ impl Table for Chargeback {
             ChargebackBy::User => "user",
         };
         let fixed = [by].into_iter().chain(Self::COLUMNS.iter().copied()).map(str::to_owned);
-        fixed
-            .chain(self.units.iter().map(|unit| format!("{unit}_hours")))
-            .collect()
+        let further = self
+            .hours()
+            .into_iter()
+            .map(|(name, suffix, _)| format!("{name}_{suffix}"));
+        fixed.chain(further).collect()
     }
 
     fn rows(&self) -> Vec<Vec<String>> {
+        let columns = self.hours();
         let row = |item: &ChargebackRow| {
             let name = item.name.as_deref().unwrap_or("unknown").to_owned();
-            let units = self
-                .units
+            let further = columns
                 .iter()
-                .map(|unit| item.unit_hours.get(unit).copied().unwrap_or(0.0));
-            let hours = [item.seat_hours].into_iter().chain(units).map(text);
+                .map(|(name, _, of)| of(item).get(name).copied().unwrap_or(0.0));
+            let hours = [item.seat_hours].into_iter().chain(further).map(text);
             [name, item.sessions.to_string()].into_iter().chain(hours).collect()
         };
         self.items.iter().map(row).collect()

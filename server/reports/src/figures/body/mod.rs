@@ -34,7 +34,11 @@ pub(super) use what_if::{HoldIs, WhatIf};
 /// The fields that all figures have.
 #[derive(Debug, Clone, Copy, Serialize, ToSchema)]
 pub(crate) struct AboutFigure {
-    license: id::LicenseId,
+    pub(super) license: id::LicenseId,
+    /// `true` if the license is granted to a site. The period is then limited to what the site has reported, and is empty
+    /// without a report. Waits, names and the effect of more seats are never reported. Missing otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    at_site: Option<bool>,
     /// The start of the period. It is not before the start of the license or of the retained history.
     from: Timestamp,
     /// The end of the period, exclusive.
@@ -60,8 +64,9 @@ impl AboutFigure {
         [self.from.to_string(), self.to.to_string(), self.complete.to_string()]
     }
 
-    pub(super) fn of(license: LicenseId, history: &History, refusals_counted: u64) -> Self {
+    pub(super) fn of(license: LicenseId, history: &History, refusals_counted: u64, is_at_site: bool) -> Self {
         Self {
+            at_site: is_at_site.then_some(true),
             refusals_counted,
             license: Id(license),
             from: Timestamp(history.period.from),
@@ -79,7 +84,7 @@ fn rounded(figure: f64) -> f64 {
 }
 
 /// The date of a day, by its number since 1970.
-pub(super) fn date(day: u64) -> String {
+pub fn date(day: u64) -> String {
     let mut date = Timestamp(At::from_ms(day * DAY_MS)).to_string();
     date.truncate("2026-11-22".len());
     date

@@ -1,0 +1,115 @@
+//! The periods for which a site has reported. A figure of its license covers only those, so that the rest is not shown as 0.
+
+use licensing::document::Collection;
+use licensing::id::{DocumentId, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::time::{At, Span};
+use serde::{Deserialize, Serialize};
+use trust::UsedHour;
+use usher_analytics::history::{History, Period, What};
+use usher_node::documents::{self, Document, Transaction};
+
+use super::hours::start_of;
+
+/// The oldest of more periods is forgotten.
+const PERIODS_MAX: usize = 256;
+
+/// A shorter gap between two reports counts as time without use.
+const GAP_MAX: Span = Span::from_secs(3_600);
+
+/// What a figure needs of a report.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Needs {
+    Seats,
+    /// Units or activations, which a site before release 0.4.0 does not report.
+    Days,
+}
+
+/// Each list is in order, and its periods do not touch.
+#[derive(Default, Serialize, Deserialize)]
+struct Reported {
+    seats: Vec<(At, At)>,
+    days: Vec<(At, At)>,
+}
+
+impl Document for Reported {
+    const COLLECTION: Collection = Collection::named("site_periods");
+}
+
+const fn id_of(license: LicenseId) -> DocumentId {
+    DocumentId::from_bytes(*license.as_bytes())
+}
+
+pub(super) fn import(ledger: &Ledger, license: LicenseId, period: Period, has_days: bool) -> Transaction {
+    let stored = documents::get::<Reported>(ledger, id_of(license));
+    let (revision, reported) = stored.map(|stored| (stored.revision, stored.value)).unzip();
+    let (mut reported, mut transaction) = (reported.unwrap_or_default(), Transaction::default());
+    add(&mut reported.seats, period);
+    if has_days {
+        add(&mut reported.days, period);
+    }
+    transaction.put(id_of(license), revision, &reported);
+    transaction
+}
+
+fn add(periods: &mut Vec<(At, At)>, Period { from, to }: Period) {
+    periods.push((from, to));
+    periods.sort_unstable();
+    periods.dedup_by(|next, earlier| {
+        let touches = next.0 <= earlier.1;
+        earlier.1 = earlier.1.max(if touches { next.1 } else { earlier.1 });
+        touches
+    });
+    periods.drain(..periods.len().saturating_sub(PERIODS_MAX));
+}
+
+/// The reported periods of a license, in order. Of imports by earlier releases, only the `hours` with usage are known.
+pub(crate) fn periods(ledger: &Ledger, license: LicenseId, needs: Needs, hours: &[UsedHour]) -> Vec<(At, At)> {
+    let reported = documents::get::<Reported>(ledger, id_of(license)).map(|stored| stored.value);
+    let Reported { mut seats, days } = reported.unwrap_or_default();
+    if needs == Needs::Days {
+        return days;
+    }
+    let starts = hours
+        .iter()
+        .map(start_of)
+        .map(|from| (from, from.after(Span::from_secs(3_600))));
+    let earlier = starts.filter(|(_, to)| seats.first().is_none_or(|(first, _)| to <= first));
+    if let Some((from, to)) = earlier.reduce(|all, one| (all.0.min(one.0), all.1.max(one.1))) {
+        add(&mut seats, Period { from, to });
+    }
+    seats
+}
+
+/// Limits a history to the newest unbroken time that is known: from reports, or from here before the license went to the
+/// site.
+pub(crate) fn limit(history: &mut History, reported: &[(At, At)]) {
+    let Period { from, to } = history.period;
+    let mut here = history.events.iter().filter(|it| !matches!(it.what, What::Limit(_)));
+    let here = here.next_back().map(|last| (from, last.at.after(Span::from_ms(1))));
+    let known = reported
+        .iter()
+        .map(|it| (it.0.max(from), it.1.min(to)))
+        .filter(|(from, to)| from < to);
+    let mut known: Vec<_> = known.chain(here).collect();
+    known.sort_unstable();
+    let unbroken = |all: (At, At), next: (At, At)| {
+        if next.0 <= all.1.after(GAP_MAX) {
+            (all.0, all.1.max(next.1))
+        } else {
+            next
+        }
+    };
+    let (first, last) = known.into_iter().reduce(unbroken).unwrap_or((to, to));
+    if first > from {
+        history.opening.clear();
+    }
+    history.complete &= reported.iter().any(|it| it.0 <= from && to <= it.1);
+    history.period = Period { from: first, to: last };
+    for event in history.events.iter().take_while(|it| it.at < first) {
+        if let What::Limit(limit) = event.what {
+            history.limit = limit;
+        }
+    }
+    history.events.retain(|it| (first..last).contains(&it.at));
+}

@@ -1,0 +1,152 @@
+//! Adds up the pools of a granted license, for the site's report.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::time::At;
+use trust::{ActivationDay, UnitDay, UsedDays, UsedHour};
+use usher_analytics::DAY_MS;
+use usher_analytics::history::History;
+use usher_analytics::shared::Sharing;
+use usher_analytics::shared::units::{changes, units};
+use usher_api::http::problem::ApiError;
+
+use super::hours::{Total, levels};
+use super::known::Needs;
+use crate::history::license_history::with_sites;
+use crate::history::{activations, sharing};
+use crate::state::ReportsApi;
+
+#[derive(Default)]
+struct Totals {
+    seats: Total,
+    units: BTreeMap<Arc<str>, UnitTotal>,
+    activations: BTreeMap<u32, ActivationDay>,
+}
+
+/// One unit of several pools.
+#[derive(Default)]
+struct UnitTotal {
+    changes: Vec<(At, i64)>,
+    days: BTreeMap<u32, UnitDay>,
+}
+
+/// The usage of some pools together. The end of the period is exclusive.
+pub async fn usage_of_pools(
+    api: &ReportsApi,
+    pools: &[LicenseId],
+    (from, to): (At, At),
+) -> Result<(Vec<UsedHour>, UsedDays), ApiError> {
+    let (mut totals, last) = (Totals::default(), At::from_ms(to.ms() - 1));
+    for &pool in pools {
+        let turn = api.read_turn(None).await?;
+        let kind = |ledger: &Ledger| {
+            (
+                ledger.activation_terms_of(pool).is_some(),
+                ledger.unit_terms_of(pool).is_some(),
+            )
+        };
+        let (has_activations, has_units) = api.cluster().ledger(kind);
+        let history = with_sites(api, pool, (Some(from), Some(to)), Needs::Seats).await?;
+        let mut shared = None;
+        if has_activations {
+            totals.add_activations(api, pool, (from, last)).await?;
+        } else if has_units {
+            shared = Some(sharing::read(api, pool, &history, history.period.to != to, &[]).await?);
+        }
+        let added = tokio::task::spawn_blocking(move || {
+            if has_activations {
+                totals.seats.add_counts(&history);
+            } else {
+                totals.seats.add(&history);
+            }
+            shared.iter().for_each(|shared| totals.add_units(&history, shared));
+            (totals, turn)
+        });
+        totals = added.await.map_err(ApiError::internal)?.0;
+    }
+    let units = totals
+        .units
+        .into_iter()
+        .map(|(name, unit)| (name.to_string(), unit.days(last)));
+    let days = UsedDays {
+        units: units.filter(|(_, days)| !days.is_empty()).collect(),
+        activations: totals.activations.into_values().collect(),
+    };
+    Ok((totals.seats.hours(last), days))
+}
+
+impl Totals {
+    fn add_units(&mut self, history: &History, sharing: &Sharing) {
+        for (name, rows) in units(history, sharing, 0) {
+            let total = self.units.entry(name).or_default();
+            for row in rows.iter().filter(|row| row.peak > 0 || row.refusals > 0) {
+                let day = total.day(row.day);
+                day.peak = day.peak.max(small(row.peak));
+                day.seconds += u64::try_from((row.used_ms + 500) / 1_000).unwrap_or(0);
+                day.refused = day.refused.saturating_add(small(row.refusals));
+            }
+        }
+        for (name, changes) in changes(history, sharing) {
+            self.units.entry(name).or_default().changes.extend(changes);
+        }
+    }
+
+    async fn add_activations(
+        &mut self,
+        api: &ReportsApi,
+        pool: LicenseId,
+        (from, last): (At, At),
+    ) -> Result<(), ApiError> {
+        let note = |at: At, is_new| {
+            if at <= last {
+                self.seats.change(at.max(from), if is_new { 1 } else { -1 });
+            }
+        };
+        let days = activations::days(api, pool, (from, last), note).await?;
+        if let Some(first) = days.first() {
+            let before = i64::from(first.in_use) + i64::from(first.deactivated) - i64::from(first.activated);
+            self.seats.change(from, before);
+        }
+        for it in days
+            .into_iter()
+            .filter(|it| it.in_use + it.activated + it.deactivated > 0)
+        {
+            let sum = self.activations.entry(it.day).or_default();
+            *sum = ActivationDay {
+                day: it.day,
+                activated: sum.activated + it.activated,
+                deactivated: sum.deactivated + it.deactivated,
+                in_use: sum.in_use + it.in_use,
+            };
+        }
+        Ok(())
+    }
+}
+
+impl UnitTotal {
+    fn day(&mut self, day: u64) -> &mut UnitDay {
+        let day = small(day);
+        self.days.entry(day).or_insert(UnitDay {
+            day,
+            ..UnitDay::default()
+        })
+    }
+
+    /// The peaks are those of the sum, which can be less than the sum of the peaks.
+    fn days(mut self, last: At) -> Vec<UnitDay> {
+        for (from, to, used) in levels(std::mem::take(&mut self.changes), last) {
+            for number in from.ms() / DAY_MS..=to.ms() / DAY_MS {
+                let day = self.day(number);
+                day.peak = day.peak.max(used);
+            }
+        }
+        self.days.into_values().collect()
+    }
+}
+
+fn small(number: u64) -> u32 {
+    u32::try_from(number).unwrap_or(u32::MAX)
+}

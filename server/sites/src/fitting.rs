@@ -1,0 +1,255 @@
+//! Decides what a site gets of the vendor's licenses. One that it cannot take never blocks the others: it keeps the terms of
+//! the last grant, within its present end and amounts.
+
+use anyhow::{Result, anyhow, ensure};
+use licensing::catalogue::TokenLimits;
+use licensing::id::LicenseId;
+use licensing::sharing::{UnitLimits, UnitTerms};
+use licensing::site::{GrantedAddition, GrantedLicense};
+use licensing::time::At;
+use licensing::version::{ClusterVersion, Feature};
+use trust::{GRANT_BYTES_MAX, GrantClaims, GrantedLicense as Claims};
+use usher_node::signer::seconds;
+
+use crate::purchases::{add_up, check_alike};
+use crate::terms::{from_claims, to_claims};
+
+/// The longest grant that a site before cluster version 4 reads.
+const EARLIER_GRANT_BYTES_MAX: usize = 32 * 1024;
+
+/// What a grant has at most beside its licenses: the header, the signature and the other claims.
+const OTHER_BYTES: usize = 2_000;
+
+const UPGRADE: &str = "finish the upgrade to release 0.4.0 at the site and here";
+
+/// The circumstances of a grant.
+pub(crate) struct Fitting<'a> {
+    pub(crate) last: Option<&'a GrantClaims>,
+    /// The cluster version that both sides have.
+    pub(crate) version: ClusterVersion,
+    /// The latest end.
+    pub(crate) until: At,
+    pub(crate) now: At,
+}
+
+/// The licenses of one plan, and what a grant has of them.
+pub(crate) struct Fitted {
+    pub(crate) ids: Vec<LicenseId>,
+    /// Such as `cad:pro`.
+    pub(crate) plan: String,
+    /// All that was sold.
+    pub(crate) sold: GrantedLicense,
+    /// With an obstacle, these are from the last grant, and may be none.
+    pub(crate) claims: Vec<Claims>,
+    /// Why the site cannot take the present terms.
+    pub(crate) obstacle: Option<anyhow::Error>,
+    kept: Vec<Claims>,
+}
+
+impl Fitted {
+    fn keep_last(&mut self, obstacle: anyhow::Error) {
+        (self.claims, self.obstacle) = (std::mem::take(&mut self.kept), Some(obstacle));
+    }
+}
+
+impl Fitting<'_> {
+    pub(crate) fn fit(&self, licenses: Vec<GrantedLicense>) -> Vec<Fitted> {
+        let groups = self.by_plan(licenses).into_iter();
+        let mut all: Vec<_> = groups.filter_map(|purchases| self.fit_plan(&purchases)).collect();
+        let growth = |it: &Fitted| bytes(&it.claims).saturating_sub(bytes(&it.kept));
+        let of_additions = |it: &Fitted| {
+            it.claims
+                .iter()
+                .flat_map(|it| &it.additions)
+                .map(|it| 1 + it.units.len())
+                .sum::<usize>()
+        };
+        while all.iter().map(|it| bytes(&it.claims)).sum::<usize>() + OTHER_BYTES > self.bytes_max() {
+            let most = self.bytes_max() / 1024;
+            let remedy = if self.is_whole() {
+                "remove units or entitlements"
+            } else {
+                UPGRADE
+            };
+            let obstacle = anyhow!("with it the grant would exceed {most} KiB; {remedy}");
+            let grown = all.iter_mut().filter(|it| it.obstacle.is_none() && growth(it) > 0);
+            if let Some(largest) = grown.max_by_key(|it| growth(it)) {
+                largest.keep_last(obstacle);
+            } else if let Some(largest) = all
+                .iter_mut()
+                .filter(|it| of_additions(it) > 0)
+                .max_by_key(|it| of_additions(it))
+            {
+                // Even the last terms have grown, because a part of them now ends before the grant.
+                largest.claims.iter_mut().for_each(|it| it.additions.clear());
+                largest.obstacle.get_or_insert(obstacle);
+            } else {
+                break;
+            }
+        }
+        // The last grant may have had a license under a plan that another one has now.
+        let (current, held_back): (Vec<_>, Vec<_>) = all.iter_mut().partition(|it| it.obstacle.is_none());
+        let mut plans = Vec::new();
+        for claims in current.into_iter().chain(held_back).map(|it| &mut it.claims) {
+            claims.retain(|it| !plans.contains(&plan_of(it)));
+            plans.extend(claims.iter().map(plan_of));
+        }
+        all
+    }
+
+    /// Whether the site takes everything that a license can have.
+    pub(crate) fn is_whole(&self) -> bool {
+        self.version >= Feature::WholeGrants.since()
+    }
+
+    fn bytes_max(&self) -> usize {
+        if self.is_whole() {
+            GRANT_BYTES_MAX
+        } else {
+            EARLIER_GRANT_BYTES_MAX
+        }
+    }
+
+    /// Each plan begins with the license under whose id the site knows it.
+    fn by_plan(&self, licenses: Vec<GrantedLicense>) -> Vec<Vec<GrantedLicense>> {
+        let mut groups: Vec<Vec<GrantedLicense>> = Vec::new();
+        for license in licenses {
+            match groups.iter_mut().find(|group| name(&group[0]) == name(&license)) {
+                Some(group) => group.push(license),
+                None => groups.push(vec![license]),
+            }
+        }
+        for group in &mut groups {
+            group.sort_by_key(|license| self.last_of(license).is_none());
+        }
+        groups
+    }
+
+    fn last_of(&self, license: &GrantedLicense) -> Option<&Claims> {
+        let id = license.terms.id.to_string();
+        self.last?.licenses.iter().find(|it| it.id.as_str() == id)
+    }
+
+    fn fit_plan(&self, purchases: &[GrantedLicense]) -> Option<Fitted> {
+        let (first, others) = purchases.split_first()?;
+        // A site without additions must not lose the largest purchase because a small one lasts longer.
+        let largest = purchases
+            .iter()
+            .map(|it| (it.plan_terms().seats, it.terms.ends_at))
+            .max();
+        let until = largest
+            .filter(|_| !self.is_whole())
+            .map_or(self.until, |(_, end)| end.min(self.until));
+        let sold = add_up(first, others, until);
+        let mut fitted = Fitted {
+            ids: purchases.iter().map(|it| it.terms.id).collect(),
+            plan: name(first),
+            claims: Vec::new(),
+            obstacle: None,
+            kept: self.kept(purchases, &sold),
+            sold,
+        };
+        match check_alike(purchases).and_then(|()| self.claims(fitted.sold.clone())) {
+            Ok(claims) => fitted.claims.push(claims),
+            Err(obstacle) => fitted.keep_last(obstacle),
+        }
+        Some(fitted)
+    }
+
+    /// The claims of a license, or why the site would refuse the whole grant. Settings that it cannot read are left out.
+    fn claims(&self, mut license: GrantedLicense) -> Result<Claims> {
+        license.settings = license.settings.up_to(self.version);
+        let (terms, units) = (&license.terms, license.settings.units.as_ref());
+        ensure!(
+            seconds(terms.ends_at) > seconds(self.now),
+            "it would already have ended; choose a later end"
+        );
+        terms.validate(TokenLimits::LARGE)?;
+        license.validate_settings()?;
+        units.map_or(Ok(()), |units| units.validate(UnitLimits::Many))?;
+        let newer = [
+            (
+                "seats that are counted by system user",
+                license.needs().since() > self.version,
+            ),
+            ("so many units, or their names", units.is_some_and(UnitTerms::are_many)),
+            (
+                "entitlements of more than 256 bytes",
+                terms.validate(TokenLimits::SMALL).is_err(),
+            ),
+        ];
+        match newer.into_iter().find(|(_, has)| *has && !self.is_whole()) {
+            Some((what, _)) => Err(anyhow!("the site cannot take {what}; {UPGRADE}")),
+            None => Ok(to_claims(&license)?),
+        }
+    }
+
+    /// What the last grant has of some licenses, within their present end and amounts.
+    fn kept(&self, purchases: &[GrantedLicense], sold: &GrantedLicense) -> Vec<Claims> {
+        let granted = purchases
+            .iter()
+            .filter_map(|it| Some((self.last_of(it)?, add_up(it, &[], self.until))));
+        let mut granted: Vec<_> = granted.collect();
+        if granted.len() < 2 {
+            let by_plan = || self.last?.licenses.iter().find(|it| plan_of(it) == name(sold));
+            let last = self.last_of(sold).or_else(by_plan);
+            granted = Vec::from_iter(last.map(|last| (last, sold.clone())));
+        }
+        let reduced = |(last, present)| {
+            self.claims(within(from_claims(last, [0; 16])?.with_additions(self.now), present))
+                .ok()
+        };
+        granted.into_iter().filter_map(reduced).collect()
+    }
+}
+
+/// The last granted license with the id and the ends of the present one. At no time does it have more than either.
+fn within(mut last: GrantedLicense, mut present: GrantedLicense) -> GrantedLicense {
+    let take = |left: &mut u32, count: &mut u32| {
+        *count = (*count).min(*left);
+        *left -= *count;
+    };
+    let mut additions = std::mem::take(&mut present.settings.additions);
+    let (terms, now) = (&mut last.terms.terms, present.plan_terms());
+    let mut left = std::mem::replace(&mut terms.seats, now.seats);
+    take(&mut left, &mut terms.seats);
+    additions.iter_mut().rev().for_each(|it| take(&mut left, &mut it.seats));
+    terms.overage_max = terms.overage_max.min(now.overage_max);
+    for (name, unit) in last.settings.units.iter_mut().flat_map(|terms| &mut terms.units) {
+        let now = present.settings.units.as_ref().and_then(|terms| terms.units.get(name));
+        let mut left = std::mem::replace(&mut unit.amount, now.map_or(0, |unit| unit.amount));
+        take(&mut left, &mut unit.amount);
+        let added = additions.iter_mut().rev().filter_map(|it| it.units.get_mut(name));
+        added.for_each(|count| take(&mut left, count));
+    }
+    let is_granted = |name: &str| {
+        last.settings
+            .units
+            .as_ref()
+            .is_some_and(|it| it.units.contains_key(name))
+    };
+    additions.retain_mut(|it| {
+        it.units.retain(|name, count| *count > 0 && is_granted(name));
+        it.seats > 0 || !it.units.is_empty()
+    });
+    additions.drain(..additions.len().saturating_sub(GrantedAddition::MAX));
+    (last.terms.id, last.terms.ends_at) = (present.terms.id, present.terms.ends_at);
+    last.settings.additions = additions;
+    last
+}
+
+fn name(license: &GrantedLicense) -> String {
+    format!("{}:{}", license.terms.product.code, license.terms.plan.code)
+}
+
+pub(crate) fn plan_of(claims: &Claims) -> String {
+    format!("{}:{}", claims.product, claims.plan)
+}
+
+/// The length of some licenses in a file, in base 64.
+fn bytes(claims: &[Claims]) -> usize {
+    serde_json::to_vec(claims).map_or(0, |json| json.len().div_ceil(3) * 4)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,194 @@
+//! Compares the vendor's licenses with the last grants of their sites, so that the vendor learns of a problem when it
+//! changes a license, and not at the next renewal.
+
+use licensing::catalogue::PlanSetting;
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use trust::{GrantClaims, GrantedLicense};
+use usher_api::Api;
+use usher_api::http::time::Timestamp;
+use usher_api::site_notices::Granted;
+use usher_node::documents::{self, Stored};
+use usher_node::signer::{point, seconds};
+
+use crate::fitting::{Fitted, Fitting, plan_of};
+use crate::lineage::UNSTATED_VERSION;
+use crate::record::{SiteRecord, mark, site_id};
+use crate::terms;
+
+/// More would hide the change that they are about.
+const NOTICES_MAX: usize = 20;
+
+/// A sentence about some licenses of a site.
+pub(crate) struct Notice {
+    about: Vec<LicenseId>,
+    pub(crate) text: String,
+    /// Whether renewals cannot bring the site what was sold.
+    is_alert: bool,
+}
+
+/// The sentences about some licenses.
+pub fn about(api: &Api, granted: Granted) -> Vec<String> {
+    let is_meant = |id: &LicenseId| match granted {
+        Granted::License(license) => *id == license,
+        Granted::Plan(plan) => api
+            .cluster()
+            .ledger(|ledger| ledger.license(*id).is_some_and(|it| it.plan == plan)),
+    };
+    let records: Vec<Stored<SiteRecord>> = match granted {
+        Granted::License(license) => {
+            let own = |ledger: &Ledger| documents::get(ledger, site_id(&mark(ledger, license)?.value.site)?);
+            Vec::from_iter(api.cluster().ledger(own))
+        }
+        Granted::Plan(_) => documents::each(api.cluster(), None).collect(),
+    };
+    let records = records.iter().filter(|it| it.value.licenses.iter().any(is_meant));
+    let notices = records.flat_map(|it| of_record(api, &it.value));
+    let meant = notices.filter(|notice| notice.about.iter().any(is_meant));
+    meant.map(|notice| notice.text).take(NOTICES_MAX).collect()
+}
+
+/// The sentences about licenses that their sites cannot take.
+pub fn alerts(api: &Api) -> Vec<String> {
+    let notices = documents::each::<SiteRecord>(api.cluster(), None).flat_map(|it| of_record(api, &it.value));
+    let alerts = notices.filter(|notice| notice.is_alert);
+    alerts.map(|notice| notice.text).take(NOTICES_MAX).collect()
+}
+
+fn of_record(api: &Api, record: &SiteRecord) -> Vec<Notice> {
+    trust::read_grant_unverified(&record.grant).map_or_else(|_| Vec::new(), |last| of_site(api, record, &last))
+}
+
+/// Fits the licenses as they are now into the time of the last grant, or into that of a new one if it has ended.
+pub(crate) fn of_site(api: &Api, record: &SiteRecord, last: &GrantClaims) -> Vec<Notice> {
+    let now = api.cluster().ledger(Ledger::at);
+    let has_ended = last.expires_at <= seconds(now);
+    let until = if has_ended { now } else { point(last.issued_at) }.after(record.life);
+    let certified = api
+        .signer()
+        .certificate_for_sites()
+        .map(|(_, it)| point(it.limits.expires_at));
+    let fitting = Fitting {
+        last: Some(last),
+        version: last.version.map_or(UNSTATED_VERSION, Into::into),
+        until: certified
+            .filter(|end| *end > now)
+            .map_or(until, |end| end.min(until))
+            .max(point(last.expires_at)),
+        now,
+    };
+    let read = |id: &LicenseId| {
+        api.cluster()
+            .ledger(|ledger| terms::of_license(ledger, terms::active(ledger, *id)?))
+    };
+    let fitted = fitting.fit(record.licenses.iter().filter_map(read).collect());
+    let mut notices: Vec<_> = fitted.iter().flat_map(|it| of_plan(it, last, &fitting)).collect();
+    for id in &record.licenses {
+        let is_left_out = !has_ended && !fitted.iter().any(|it| it.ids.contains(id));
+        let texts = api
+            .cluster()
+            .ledger(|ledger| staying_here(ledger, *id, last, is_left_out));
+        notices.extend(texts.into_iter().map(|text| Notice {
+            about: vec![*id],
+            text,
+            is_alert: false,
+        }));
+    }
+    notices
+}
+
+fn of_plan(fitted: &Fitted, last: &GrantClaims, fitting: &Fitting<'_>) -> Vec<Notice> {
+    let (site, plan) = (site_name(last), &fitted.plan);
+    let notice = |text| Notice {
+        about: fitted.ids.clone(),
+        text,
+        is_alert: fitted.obstacle.is_some(),
+    };
+    if let Some(obstacle) = &fitted.obstacle {
+        let effect = if fitted.claims.is_empty() {
+            "leave it out"
+        } else {
+            "keep its last granted terms"
+        };
+        return vec![notice(format!(
+            "{plan} cannot be granted to {site}, so renewals {effect}: {obstacle:#}."
+        ))];
+    }
+    let lacking = fitted
+        .sold
+        .settings
+        .to_list()
+        .into_iter()
+        .filter(|it| it.needs().since() > fitting.version);
+    let lack = |setting: PlanSetting| {
+        let what = match setting {
+            PlanSetting::Additions(_) => "seats and units with an earlier end".to_owned(),
+            other => other.name().replace('_', " "),
+        };
+        format!(
+            "The grant lacks the {what} of the plan {}: {site} gets this with its first renewal after both sides have \
+             finished the upgrade to release 0.4.0.",
+            fitted.sold.terms.plan.name
+        )
+    };
+    let mut texts: Vec<_> = lacking.map(lack).collect();
+    let granted = last.licenses.iter().find(|it| plan_of(it) == *plan);
+    if !granted
+        .zip(fitted.claims.first())
+        .is_some_and(|(old, new)| is_same(old, new, fitting))
+    {
+        texts.push(format!(
+            "{plan} differs from the last grant: {site} gets the change with its next renewal. Ask it for a request if that \
+             is urgent."
+        ));
+    }
+    let was_floating =
+        |old: &GrantedLicense| old.id.as_str() == fitted.sold.terms.id.to_string() && old.activation.is_none();
+    if fitted.sold.settings.activation.is_some() && last.licenses.iter().any(was_floating) {
+        texts.push(format!(
+            "{plan} has activations. Before {site} installs its next grant, it must remove the rules and end the loans of \
+             this license's pools."
+        ));
+    }
+    if let [first, _, ..] = fitted.ids[..] {
+        texts.push(format!(
+            "The licenses of {plan} add up at {site}, which reports their usage under {first}."
+        ));
+    }
+    texts.into_iter().map(notice).collect()
+}
+
+/// Additions that have ended are no difference, and neither is the second that the end was rounded to.
+fn is_same(old: &GrantedLicense, new: &GrantedLicense, fitting: &Fitting<'_>) -> bool {
+    let mut old = old.clone();
+    old.additions.retain(|it| it.expires_at > seconds(fitting.now));
+    if old.expires_at.get().abs_diff(new.expires_at.get()) <= 1 {
+        old.expires_at = new.expires_at;
+    }
+    old == *new
+}
+
+/// What a license has here without any effect at its site.
+fn staying_here(ledger: &Ledger, id: LicenseId, last: &GrantClaims, is_left_out: bool) -> Vec<String> {
+    let (site, text) = (site_name(last), id.to_string());
+    let granted = last.licenses.iter().find(|it| it.id.as_str() == text);
+    let running = granted.filter(|it| is_left_out && it.expires_at > seconds(ledger.at()));
+    let has_rules = ledger.rules(id).is_some_and(|row| !row.rules.rules.is_empty());
+    let sentences = [
+        running.map(|it| {
+            let end = Timestamp(point(it.expires_at));
+            format!("{id} is not active here, but {site} can use it until its next renewal, or until {end}.")
+        }),
+        (ledger.assigned(id) > 0).then(|| {
+            format!(
+                "The seats of {id} that are assigned here do not reach {site}; its administrator assigns them there."
+            )
+        }),
+        has_rules.then(|| format!("The rules of {id} do not reach {site}; its administrator sets rules there.")),
+    ];
+    sentences.into_iter().flatten().collect()
+}
+
+fn site_name(grant: &GrantClaims) -> String {
+    format!("the site {} of {}", grant.cluster, grant.customer)
+}

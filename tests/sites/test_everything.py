@@ -1,0 +1,105 @@
+"""A site gets all that was sold, and its vendor sees what it has reported and nothing else."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+from .test_activations import acquire as activate
+from .test_units import acquire
+from .world import Installation, World
+
+FLAGS = " ".join(f"--add-entitlement feature{number:02}" for number in range(40)) + " --confirm-large-entitlements"
+
+
+def renew(vendor: Installation, site: Installation, serial: int, options: str = "") -> str:
+    site.usher(f"grant renew --out {serial}.request")
+    said = vendor.said(f"grant issue {serial}.request {options} --out {serial}.grant")
+    site.usher(f"grant install {serial}.grant")
+    return said
+
+
+def test_purchases_additions_and_large_entitlements_reach_a_site_and_its_report_comes_back(world: World) -> None:
+    (vendor, _), site = world.vendor(), world.site()
+    vendor.usher("plan create cad hpc --seats unlimited --unit cores=8")
+    vendor.usher("plan create cad home --seats 2 --seat activation")
+    first, second, home = (
+        vendor.usher(f"license create --plan cad:{plan} --customer acme --expires {end}")["id"]
+        for plan, end in [("hpc", "365d"), ("hpc", "20d"), ("home", "365d")]
+    )
+    vendor.usher(f"license units {first} --unit kit=3")
+    assert "add up at the site" in renew(vendor, site, 1, f"--license {first} --license {second} --license {home}")
+    assert "next renewal" not in vendor.said(f"license show {first}")
+    assert "next renewal" in vendor.said(f"license add-units {first} cores=4 --until 7d")
+    assert "next renewal" in vendor.said(f"license extra-seats {home} --seats 1 --until 7d")
+    assert "next renewal" in vendor.said(f"plan update cad:hpc {FLAGS}")
+    assert "next renewal" not in renew(vendor, site, 2)
+
+    large = site.usher("grant pool Large --plan cad:hpc --unit cores=5")
+    small = site.usher("grant pool Small --plan cad:hpc --unit cores=3")
+    assert "A license of the grant expires within 30 days" in site.said("grant status")
+    assert "only 8 of its 20 granted cores" in site.said("grant status")
+    site.usher(f"license add-units {large['id']} cores=12 --until 7d")
+    site.refuses(f"license add-units {small['id']} cores=1 --until 7d", "at most 3")
+    assert acquire(site, large["license_key"], "a", cores=17, kit=3) == {"cores": 17, "kit": 3}
+    assert acquire(site, small["license_key"], "b", cores=2) == {"cores": 2}
+    assert acquire(site, small["license_key"], "c", cores=2) == "UNIT_LIMIT_REACHED"
+    old = site.usher("grant pool Old --plan cad:home")
+    assert [activate(site, old["license_key"], computer)["plan"] for computer in (1, 2, 3)] == ["home"] * 3
+
+    for license in (first, home):
+        assert "unknown: the site has not reported this" in vendor.said(f"license usage {license}")
+    assert "at a site, use unknown" in vendor.said("license list")
+    site.usher("grant usage --out site.usage")
+    totals = vendor.usher("grant import-usage site.usage")["usage"]["licenses"]
+    assert [(one["peak"], one.get("unit_peaks")) for one in totals] == [(2, {"cores": 19, "kit": 3}), (3, None)]
+    cores = vendor.usher(f"license usage {first}")["units"]["items"][0]
+    assert (cores["peak"], cores["refusals"]) == (19, 1)
+    assert "activated computers 3" in vendor.said(f"license usage {home}")
+
+    site.usher(f"license revoke {old['id']} --reason moved")
+    new = site.usher("grant pool New --plan cad:home")["license_key"]
+    assert activate(site, new, 4) == "SEAT_LIMIT_REACHED"
+    assert "The revoked pool Old still holds 3" in site.said("grant status")
+
+
+def test_a_license_that_a_released_site_cannot_take_does_not_block_its_renewal(world: World, released: Path) -> None:
+    (vendor, sold), site = world.vendor(), world.site(usher=released)
+    vendor.usher("plan create cad lite --seats 3")
+    other = vendor.usher("license create --plan cad:lite --customer acme")["id"]
+    renew(vendor, site, 1, f"--license {sold} --license {other}")
+    assert "keep its last granted terms" in vendor.said(f"plan update cad:pro {FLAGS}")
+    assert "The grant lacks the seats and units" in vendor.said(f"license extra-seats {other} --seats 1 --until 7d")
+    assert "cad:pro cannot be granted" in vendor.said("status || true")
+    vendor.usher(f"license update {sold} --seats 2")
+    vendor.usher(f"license update {other} --seats 9")
+    renew(vendor, site, 2)
+    granted = [one["terms"] for one in site.usher("grant status")["grant"]["licenses"]]
+    assert [(one["seats"], len(one["entitlements"])) for one in granted] == [(2, 1), (9, 0)]
+
+
+def test_an_administrator_removes_a_user_and_ends_what_a_job_has_left(world: World) -> None:
+    (vendor, sold), site = world.vendor(), world.site()
+    renew(vendor, site, 1, f"--license {sold}")
+    pool = site.usher("grant pool All --plan cad:pro")
+
+    def start(user: str, instance: str) -> str:
+        body = {"license_key": pool["license_key"], "hardware_id": "shared-host", "client": {"instance": instance}}
+        post = f"-H 'Usher-User: {user}' -H 'Content-Type: application/json' -d '{json.dumps(body)}'"
+        return site.run(f'curl -sS --cacert "$USHER_CACERT" {post} {site.url()}/api/v1/licenses/acquire')
+
+    def users() -> list[str]:
+        return sorted(one["system_user"] for one in site.usher("session list")["items"])
+
+    for user, instance in [("ann", "job-1"), ("anna", "job-10"), ("rob", "job-1")]:
+        assert "session_id" in start(user, instance)
+    for ended in (1, 0):
+        (done,) = site.usher("license remove-user Ann ann@example.com --all")["items"]
+        assert (done["has_unnamed_sessions"], done["sessions_ended"], users()) == (False, ended, ["anna", "rob"])
+    assert "DENIED_BY_RULE" in start("ann", "job-2") and "session_id" in start("cy", "job-3")
+    site.usher(f"session end-job job-1 --license {pool['id']}")
+    assert users() == ["anna", "cy"]
+    assert "session_id" in start("", "a program that sends no name")
+    site.usher(f"license remove-user dee@corp.example --license {pool['id']}")
+    site.run(f"echo 'RESERVE 1 cad USER boss' > cad.opt; usher license rules import {pool['id']} cad.opt --yes")
+    assert all("DENIED_BY_RULE" in start(name, "job-4") for name in ("ann", "dee@corp.example"))
