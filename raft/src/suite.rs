@@ -71,5 +71,5 @@ impl StoreBuilder<TypeConfig, Log, Carrying, TempDir> for OnDisk {
 
 #[tokio::test]
 async fn the_log_and_the_machine_pass_openrafts_suite() {
-    Suite::test_all(OnDisk).await.expect("the suite passes");
+    Box::pin(Suite::test_all(OnDisk)).await.expect("the suite passes");
 }

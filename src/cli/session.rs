@@ -72,7 +72,8 @@ Example:
 Example:
   usher session end-job slurm-4711 --license lic_…
 
-The job names itself with USHER_INSTANCE. It is no error if it has left nothing.")]
+The job names itself with USHER_INSTANCE, which has the product's prefix if there is a product file.
+It is no error if it has left nothing.")]
     EndJob {
         /// The job's instance
         instance: String,

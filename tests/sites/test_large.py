@@ -24,7 +24,9 @@ def options_file() -> str:
 
 def peak(jobs: list[dict[str, Any]], unit: str) -> int:
     using = [job for job in jobs if unit in job["use"]]
-    held = (sum(other["use"][unit] for other in using if other["start"] <= job["start"] < other["end"]) for job in using)
+    held = (
+        sum(other["use"][unit] for other in using if other["start"] <= job["start"] < other["end"]) for job in using
+    )
     return max(held, default=0)
 
 

@@ -64,7 +64,9 @@ impl Issuer<'_> {
             now,
         };
         let (mut fitted, mut licenses) = (fitting.fit(licenses), Vec::new());
-        fitted.iter_mut().for_each(|it| licenses.append(&mut it.claims));
+        for it in &mut fitted {
+            licenses.append(&mut it.claims);
+        }
         for it in fitted {
             if let Some(obstacle) = it.obstacle
                 && (licenses.is_empty() || it.ids.iter().any(|id| new.contains(id)))

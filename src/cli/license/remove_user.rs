@@ -91,9 +91,9 @@ impl RemoveUser {
         output.answer(&json!({"items": done, "disabled": disabled}), |page| {
             page.table(&headings, &rows)
         })?;
-        disabled
-            .iter()
-            .for_each(|address| remark(&format!("The account of {address} is disabled.")));
+        for address in &disabled {
+            remark(&format!("The account of {address} is disabled."));
+        }
         for license in done.iter().filter(|it| it["has_unnamed_sessions"] == true) {
             let id = text(license, "/license");
             remark(&format!(

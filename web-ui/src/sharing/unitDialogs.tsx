@@ -1,5 +1,5 @@
 // What can be done with the units of a license: own amounts, additions, and the token for a scheduler.
-import { NumberInput, Select, SimpleGrid, Text } from '@mantine/core';
+import { NumberInput, Select, SimpleGrid, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { api } from '../api/client';
 import type { License } from '../api/queries';

@@ -128,7 +128,9 @@ impl Ledger {
             file: Arc::clone(&grant.file),
             allotments,
         });
-        pools.into_iter().for_each(|pool| self.free_with_permits(pool));
+        for pool in pools {
+            self.free_with_permits(pool);
+        }
         Ok(Outcome::Changed { version: grant.serial })
     }
 

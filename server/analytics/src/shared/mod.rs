@@ -45,11 +45,11 @@ struct Charge {
 }
 
 impl Charge {
-    fn of(named: &Counts, units: &[UnitUse], requester: &Requester, names: &[By]) -> Self {
-        let kept = |by, name: Option<&Arc<str>>| name.filter(|_| names.contains(&by)).cloned();
+    fn of(named: &Counts, units: &[UnitUse], requester: &Requester, listed: &[By]) -> Self {
+        let kept = |by, name: Option<&Arc<str>>| name.filter(|_| listed.contains(&by)).cloned();
         let cost = |used: &UnitUse| (Arc::clone(&used.unit), (used.count, used.counting == Counting::Sum));
         let mut features = named.clone();
-        features.retain(|name, _| !names.is_empty() && units.iter().all(|used| used.unit != *name));
+        features.retain(|name, _| !listed.is_empty() && units.iter().all(|used| used.unit != *name));
         Self {
             units: units.iter().map(cost).collect(),
             features,
@@ -59,7 +59,7 @@ impl Charge {
         }
     }
 
-    /// Its memory, and that of a row with its names in the figure, in the answer and in a table.
+    /// Its memory, and that of a row with its listed in the figure, in the answer and in a table.
     fn bytes(&self) -> u64 {
         let names = [&self.user, &self.project, &self.group].into_iter().flatten();
         let counted = self.units.len() + self.features.len();

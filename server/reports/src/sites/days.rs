@@ -21,7 +21,7 @@ const DAYS_KEPT: u32 = 780;
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Day {
     /// Days since 1970.
-    day: u32,
+    number: u32,
     /// How much of it the report covers.
     covered_ms: u64,
     /// By unit: the peak, the use added up over each second, and the refusals.
@@ -58,7 +58,7 @@ pub(super) fn by_day(used: &UsedDays, period: Period) -> Vec<Day> {
         let [from, to] = [0, 1].map(|later| At::from_ms((u64::from(day) + later) * DAY_MS));
         let covered_ms = to.min(period.to).since(from.max(period.from)).ms();
         Day {
-            day,
+            number: day,
             covered_ms,
             ..used
         }
@@ -69,15 +69,15 @@ pub(super) fn by_day(used: &UsedDays, period: Period) -> Vec<Day> {
 impl Day {
     /// Of two reports on one day, that with more of it counts. No peak and no count of refusals is lowered.
     pub(super) fn import(mut self, ledger: &Ledger, license: LicenseId) -> Transaction {
-        let (id, mut transaction) = (day_id(license, self.day), Transaction::default());
+        let (id, mut transaction) = (day_id(license, self.number), Transaction::default());
         let (revision, known) = documents::get::<Self>(ledger, id)
             .map(|it| (it.revision, it.value))
             .unzip();
         let mut known = known.unwrap_or_default();
-        if (known.day, known.covered_ms) > (self.day, self.covered_ms) {
+        if (known.number, known.covered_ms) > (self.number, self.covered_ms) {
             std::mem::swap(&mut self, &mut known);
         }
-        for (name, (peak, _, refused)) in known.units.into_iter().filter(|_| known.day == self.day) {
+        for (name, (peak, _, refused)) in known.units.into_iter().filter(|_| known.number == self.number) {
             let own = self.units.entry(name).or_default();
             (own.0, own.2) = (own.0.max(peak), own.2.max(refused));
         }
@@ -89,7 +89,7 @@ impl Day {
 pub(crate) fn imported(cluster: &Cluster, license: LicenseId, day: u64) -> Option<Day> {
     let day = u32::try_from(day).ok()?;
     let stored = cluster.ledger(|ledger| documents::get::<Day>(ledger, day_id(license, day)))?;
-    Some(stored.value).filter(|it| it.day == day)
+    Some(stored.value).filter(|it| it.number == day)
 }
 
 /// Adds the reported use to the days of a license's units.

@@ -62,7 +62,9 @@ pub async fn usage_of_pools(
             } else {
                 totals.seats.add(&history);
             }
-            shared.iter().for_each(|shared| totals.add_units(&history, shared));
+            if let Some(shared) = &shared {
+                totals.add_units(&history, shared);
+            }
             (totals, turn)
         });
         totals = added.await.map_err(ApiError::internal)?.0;

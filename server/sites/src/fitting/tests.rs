@@ -11,7 +11,7 @@ use licensing::command::{Command, Entry, Proposal};
 use licensing::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, SecretHash, SessionHash, SessionNo};
 use licensing::laws::check_ledger;
 use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
+use licensing::outcome::{Outcome, Rejection};
 use licensing::people::User;
 use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, SystemUser};
 use licensing::sharing::{
@@ -171,7 +171,7 @@ impl Cluster {
                 )
             }
             Outcome::Queued(place) => format!("at {}, {}", place.position, place.is_ready),
-            Outcome::Beats(beats) => format!("{:?}", beats[0].as_ref().map(|_| ()).map_err(|it| it.code())),
+            Outcome::Beats(beats) => format!("{:?}", beats[0].as_ref().map(|_| ()).map_err(Rejection::code)),
             Outcome::Rejected(rejection) => rejection.code().to_owned(),
             other => format!("{other:?}"),
         }
