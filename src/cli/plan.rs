@@ -169,7 +169,7 @@ const KIND: Kind = Kind {
         ("NAME", |item| cell(item, "/name")),
         ("KIND", kind),
         ("SEATS", |item| Cell::number(seats(item))),
-        ("UNITS", unit_flags::units),
+        ("UNITS", unit_flags::units_in_brief),
         ("TTL", |item| of_sessions(item, span(item, "/ttl_seconds"))),
         ("OFFLINE", |item| of_sessions(item, cell(item, "/offline"))),
         ("GRACE", |item| {
@@ -289,7 +289,7 @@ fn offline_for(item: &Value) -> Cell {
 }
 
 /// The offline grace. A strict plan has none, but stores a duration in case its mode is changed.
-fn grace(item: &Value) -> String {
+pub(super) fn grace(item: &Value) -> String {
     match item["offline"].as_str() {
         Some("strict") => "none".to_owned(),
         _ => span(item, "/grace_seconds").as_text().to_owned(),

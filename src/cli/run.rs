@@ -16,9 +16,9 @@ pub(super) fn run(command: &Run) -> Answered {
         Err(usher_run::Failure::Here(what)) => Err(anyhow!(what).into()),
         Err(usher_run::Failure::NoSeat(error)) if command.is_temporary(&error) => {
             // The end of a wait is the client's own error, so it has no problem document.
-            let is_full = error.kind() == usher_run::ErrorKind::LimitReached;
-            let title = if is_full {
-                "The license is full"
+            let has_waited = error.kind() == usher_run::ErrorKind::LimitReached;
+            let title = if has_waited {
+                "The wait for the license has ended"
             } else {
                 "No server answers"
             };

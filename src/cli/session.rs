@@ -130,6 +130,7 @@ const KIND: Kind = Kind {
             )
         }),
         ("HOST", |item| cell(item, "/client/hostname")),
+        ("INSTANCE", |item| cell(item, "/client/instance")),
         ("PROJECT", |item| cell(item, "/project")),
         ("UNITS", |item| counts(&item["units"])),
         ("APP", |item| Cell::new(app(item))),
@@ -178,9 +179,9 @@ impl Noun {
                 search,
                 paging,
             } => {
-                return KIND
-                    .list(&client, output, &paging, &[("license", license), ("search", search)])
-                    .await;
+                let filters = [("license", license.clone()), ("search", search)];
+                let kind = super::license::for_license(&client, license.as_deref(), KIND).await;
+                return kind.list(&client, output, &paging, &filters).await;
             }
             Verb::EndJob { instance, license } => {
                 let is_own = |session: &Value| session["client"]["instance"] == instance;

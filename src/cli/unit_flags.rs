@@ -83,8 +83,8 @@ pub(super) fn by_name(flag: &str, list: Vec<(String, Value)>) -> Result<Map<Stri
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Counted units")]
 pub(super) struct UnitFlags {
-    /// A unit and its amount; can be repeated. With :largest, only the largest use of each holder counts
-    #[arg(long = "unit", value_name = "NAME=N[:largest]", value_parser = unit)]
+    /// A unit and its amount; can be repeated. The uses of a holder add up (:sum), or only the largest counts (:largest)
+    #[arg(long = "unit", value_name = "NAME=N[:sum|:largest]", value_parser = unit)]
     units: Vec<(String, Value)>,
 
     /// A feature that costs so many of a unit, such as solver=25:points; can be repeated
@@ -156,6 +156,14 @@ pub(super) fn units(plan: &Value) -> Cell {
     listed(&plan["units"], |unit| {
         text(unit, "/amount") + if unit["counting"] == "largest" { ":largest" } else { "" }
     })
+}
+
+/// For a column: only their number if they would make it wide.
+pub(super) fn units_in_brief(plan: &Value) -> Cell {
+    match plan["units"].as_object().map_or(0, Map::len) {
+        0..=3 => units(plan),
+        count => Cell::new(format!("{count} units")),
+    }
 }
 
 pub(super) fn features(plan: &Value) -> Cell {

@@ -18,14 +18,17 @@ pytestmark = pytest.mark.parametrize(
 
 
 class Then(SystemClock):
-    """The clocks of a machine that was started again at an earlier time."""
+    """The clocks of a machine that has just been started again, at an earlier time.
+
+    The real time since this machine started must not show: the SDK would count it as used.
+    """
 
     def __init__(self, wall: float) -> None:
-        self._behind = super().now().wall - wall
+        self._wall, self._start = wall, super().now()
 
     def now(self) -> Reading:
-        now = super().now()
-        return Reading(now.wall - self._behind, now.boot, "another start")
+        running = super().now().boot - self._start.boot
+        return Reading(self._wall + running, running, "another start")
 
 
 def offline(expected: Json, machine: str) -> Json:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+from usher_kit import until
+
 from .test_activations import acquire as activate
 from .test_units import acquire
 from .world import Installation, World
@@ -85,7 +87,7 @@ def test_an_administrator_removes_a_user_and_ends_what_a_job_has_left(world: Wor
 
     def start(user: str, instance: str) -> str:
         body = {"license_key": pool["license_key"], "hardware_id": "shared-host", "client": {"instance": instance}}
-        post = f"-H 'Usher-User: {user}' -H 'Content-Type: application/json' -d '{json.dumps(body)}'"
+        post = f"-H 'Usher-Protocol: 2' -H 'Usher-User: {user}' -H 'Content-Type: application/json' -d '{json.dumps(body)}'"
         return site.run(f'curl -sS --cacert "$USHER_CACERT" {post} {site.url()}/api/v1/licenses/acquire')
 
     def users() -> list[str]:
@@ -103,3 +105,88 @@ def test_an_administrator_removes_a_user_and_ends_what_a_job_has_left(world: Wor
     site.usher(f"license remove-user dee@corp.example --license {pool['id']}")
     site.run(f"echo 'RESERVE 1 cad USER boss' > cad.opt; usher license rules import {pool['id']} cad.opt --yes")
     assert all("DENIED_BY_RULE" in start(name, "job-4") for name in ("ann", "dee@corp.example"))
+
+
+def test_purchases_are_compared_together_and_counted_once(world: World) -> None:
+    (vendor, _), site = world.vendor(), world.site()
+    vendor.usher("plan create cad hpc --seats 2 --unit cores=8 --offline strict")
+    first, second = (vendor.usher("license create --plan cad:hpc --customer acme")["id"] for _ in range(2))
+    vendor.usher(f"license units {second} --unit kit=3")
+    renew(vendor, site, 1, f"--license {first} --license {second}")
+    assert "strict none" in site.said("grant status")
+    pool = site.usher("grant pool All --plan cad:hpc")
+    assert acquire(site, pool["license_key"], "a", cores=12, kit=1) == {"cores": 12, "kit": 1}
+    assert acquire(site, pool["license_key"], "b", cores=5) == "UNIT_LIMIT_REACHED"
+
+    def report(name: str) -> None:
+        site.usher(f"grant usage --out {name}")
+        vendor.usher(f"grant import-usage {name}")
+
+    def sessions(license: str) -> int:
+        hours = json.loads(vendor.get(f"{vendor.url()}/api/v1/licenses/{license}/usage"))["items"]
+        return sum(hour["grants"] for hour in hours)
+
+    report("1.usage")
+    said = vendor.said(f"license usage {first}")
+    for part in (f"include {second}", "seats 4", "refusals 1", "at most 12 of 16", "at most 1 of 3"):
+        assert part in said
+    assert f"together with {first}" in vendor.said(f"license usage {second}")
+    assert "8 cores, 3 kit, 2 seats at a site" in vendor.said(f"license show {second}")
+    for command in ("license activations", "license queue", "session list --license"):
+        assert "Only the site knows" in vendor.said(f"{command} {first}")
+
+    vendor.usher(f"license revoke {first} --reason refunded")
+    renew(vendor, site, 2)
+    report("2.usage")
+    assert sessions(first) + sessions(second) == 1
+    assert "at most 12 of 16" in vendor.said(f"license usage {first}")
+
+    site.usher(f"license revoke {pool['id']} --reason moved")
+    assert "your license administrator" in site.acquire(pool["license_key"])
+
+
+def test_a_report_keeps_the_peaks_from_before_a_change_of_the_kind_of_seat(world: World) -> None:
+    (vendor, sold), site = world.vendor(), world.site()
+    vendor.usher("plan create cad home --seats 4 --seat activation")
+    renew(vendor, site, 1, f"--license {sold}")
+    pool = site.usher("grant pool All --plan cad:pro")
+    site.seats(pool["license_key"], "machine-1", "machine-2")
+    site.usher(f"license end-sessions {pool['id']}")
+    site.usher(f"license rules add {pool['id']} deny --system-user rob")
+    vendor.usher(f"license update {sold} --plan cad:home")
+    site.usher("grant renew --out 2.request")
+    vendor.usher("grant issue 2.request --out 2.grant")
+    site.refuses("grant install 2.grant", f"plan cad:home, pool {pool['id']}")
+    site.usher(f"license rules remove {pool['id']} 1")
+    site.usher("grant install 2.grant")
+    site.usher("grant usage --out site.usage")
+    assert vendor.usher("grant import-usage site.usage")["usage"]["licenses"][0]["peak"] == 2
+
+
+def test_an_administrator_is_warned_and_finds_a_unit_among_many(world: World) -> None:
+    vendor, _ = world.vendor()
+    vendor.usher("plan create cad eda --seats 9 " + " ".join(f"--unit unit_{n:03}=5" for n in range(100)))
+    made = vendor.usher("license create --plan cad:eda --customer acme")
+    license, key = made["id"], made["license_key"]
+    assert "100 units" in vendor.said("plan list")
+    said = vendor.said(f"license units {license} --unit signal_kit=5")
+    assert "signal_kit 5" in said and "100 idle units are not shown" in said
+    assert "unit_042 5" in vendor.said(f"license status --license-key {key} --search 042")
+    vendor.refuses(f"license add-units {license} unit077=1 --until 7d", "it has unit_077,")
+    vendor.refuses(f"license units {license} --set signal_kit=plan", "has this unit itself")
+
+    assert acquire(vendor, key, "a", signal_kit=2) == {"signal_kit": 2}
+    vendor.usher(f"license rules add {license} reserve 1 --unit signal_kit --system-user ann")
+    vendor.usher(f"license units {license} --unit signal_kit=5:largest")
+    said = vendor.said(f"license units {license} --remove-unit signal_kit")
+    assert "still use 2 signal_kit" in said and "Rule 1 has no effect" in said
+    assert "Rule 2 reserves 1 signal_kit for removed users" in vendor.said(
+        f"license remove-user ann --license {license}"
+    )
+    assert "can let removed users in" in vendor.said(f"license rules add {license} allow --host n1.corp --at 1")
+
+    vendor.usher("plan update cad:eda --unit unit_007=6")
+    until(lambda: "units: unit_007=5 → unit_007=6" in vendor.said("audit list"))
+    audit = vendor.said("audit list")
+    for part in ("signal_kit=5:largest", "signal_kit removed"):
+        assert part in audit

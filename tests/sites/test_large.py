@@ -38,7 +38,7 @@ def test_500_jobs_share_120_features_while_leaders_are_killed(world: World) -> N
     for node in (2, 3):
         site.join(node)
     site.environment["USHER_URL"] = ",".join(map(site.url, site.nodes))
-    until(lambda: site.shell("usher status").returncode == 0 and site.said("status").count("follower") == 2)
+    until(lambda: json.loads(site.get(f"{site.url()}/api/v1/cluster"))["voters"] == 3)
     site.usher("grant request --out site.request")
     vendor.usher(f"grant issue site.request --license {sold} --out site.grant")
     site.usher("grant install site.grant")

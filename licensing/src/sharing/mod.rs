@@ -46,13 +46,14 @@ pub(crate) mod laws {
     pub(crate) mod sums;
 }
 
-pub use rules::demand::listed;
+pub use rules::demand::{listed, listed_near};
 pub use rules::read::RuleTest;
 pub use types::commands::{ChangeUnits, PutRules, RuleChanges, UnitChange};
 pub use types::demand::{Charge, Counter, Counts, Demand, Holding, Level, Requester, Tenure, UnitUse};
 pub use types::facts::{Facts, Match, Network, Subject};
 pub use types::queue::{
-    Departure, Obstacle, QUEUE_SUMS_MAX, QueuePosition, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN, Ticket, Turn,
+    ABSENCE, Departure, Obstacle, QUEUE_SUMS_MAX, QueuePosition, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN,
+    Ticket, Turn,
 };
 pub use types::rules::{
     Effect, GROUPS_MAX, Group, LicenseRules, Met, PRIORITY_MAX, Per, REMOVED_USERS, RULES_MAX, Rule, RuleKey, Rules,

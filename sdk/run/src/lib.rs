@@ -44,7 +44,7 @@ impl Run {
         let mut supervisor = Supervisor::new(self.wait_children, self.on_lost == OnLost::Stop)
             .map_err(|error| Failure::Here(error.to_string()))?;
         let seat = options.start().map_err(|error| Failure::Usage(error.advice()))?;
-        if let Some(code) = wait_for_seat(&seat, &mut supervisor, self.wait.is_some()).map_err(Failure::NoSeat)? {
+        if let Some(code) = wait_for_seat(&seat, &mut supervisor, self.wait.is_some()).map_err(no_seat)? {
             return Ok(supervisor.finish(code));
         }
         let (token, chain) = seat.token().unwrap_or_default();
@@ -67,6 +67,14 @@ impl Run {
         }
         Ok(supervisor.finish(code))
     }
+}
+
+/// The server's advice for a request without units is meant for the users of an application.
+fn no_seat(error: Error) -> Failure {
+    if error.code() == "USE_REQUIRED" {
+        remark("Name the units that the command needs with --use, as in --use cores=16.");
+    }
+    Failure::NoSeat(error)
 }
 
 /// Waits for the seat. Returns the exit code if a signal arrives first.

@@ -176,11 +176,16 @@ impl Count {
     /// That of which the license has the smallest share left. Its text says so if only a site knows the use.
     pub fn scarcest(ledger: &Ledger, license: &License) -> Self {
         let all = Self::all(ledger, license).into_iter();
+        let counts_several = all.len() > 1;
         let scarcest = all.min_by(|one, other| scarcer_first(one.numbers(), other.numbers()));
         let mut scarcest = scarcest.expect("a license counts something");
         if ledger.is_at_site(license.id) {
             let Self { counted, limit, .. } = &scarcest;
-            let all = limit.map_or_else(|| counted.plural().to_owned(), |limit| counted.amount(limit.into()));
+            let all = match limit {
+                _ if counts_several => Self::included(ledger, license),
+                Some(limit) => counted.amount((*limit).into()),
+                None => counted.plural().to_owned(),
+            };
             scarcest.text = format!("{all} at a site, use unknown");
         }
         scarcest

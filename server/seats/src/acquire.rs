@@ -39,7 +39,7 @@ use crate::request::AcquireRequest;
 use crate::response::respond;
 use crate::state::SeatsApi;
 use crate::user::user_of;
-use crate::wait::Queued;
+use crate::wait::{Queued, ending_ticket};
 use crate::wants::Address;
 use crate::{Seat, check_certificate, seat};
 
@@ -224,8 +224,15 @@ async fn acquire(
         }
     }
     let work = api.begin_work(&proposal.command).await;
-    if let Admission::Heartbeat(session) = admit(api, source, license, &proposal).await.map_err(marked)? {
-        return renew(api, protocol, &call.session, session).await.map(Answered::from);
+    match admit(api, source, license, &proposal).await {
+        Ok(Admission::Heartbeat(session)) => {
+            return renew(api, protocol, &call.session, session).await.map(Answered::from);
+        }
+        Ok(_) => {}
+        Err(refusal) => {
+            drop(work);
+            return Err(ending_ticket(api, &call.session, marked(refusal)).await);
+        }
     }
     let command = proposal.command.clone();
     let applied = api.propose_begun(proposal, work).await?;
@@ -252,7 +259,8 @@ async fn acquire(
             let refused_holder = |ledger: &Ledger| ledger.asker(&command).filter(|_| !ledger.is_trial(license));
             let holder = api.cluster().ledger(refused_holder);
             let url = holder.and_then(|holder| explanation_url(api, license, holder, &applied, rejection));
-            Err(marked(refused(api, rejection.clone(), |_| Some(license))).explanation_url(url))
+            let refusal = marked(refused(api, rejection.clone(), |_| Some(license))).explanation_url(url);
+            Err(ending_ticket(api, &call.session, refusal).await)
         }
         (other, _) => Err(ApiError::internal(format!(
             "unexpected outcome of an acquire: {other:?}"

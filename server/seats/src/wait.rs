@@ -4,17 +4,19 @@ use std::time::Duration;
 
 use axum::extract::State;
 use axum::{Extension, Json as Answer};
-use licensing::command::Command;
+use licensing::actor::Actor;
+use licensing::command::{Command, Proposal};
 use licensing::id::{SessionHash, TicketNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Kind, Outcome};
-use licensing::sharing::{QueuePosition, Turn};
+use licensing::sharing::{ABSENCE, QueuePosition, Turn};
 use licensing::time::Span;
 use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until};
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
+use usher_api::http::code::Code;
 use usher_api::http::extract::Json;
 use usher_api::http::middleware::Proxy;
 use usher_api::http::problem::ApiError;
@@ -36,6 +38,9 @@ const HOLD_MIN: Duration = Duration::from_millis(250);
 /// A new position is reported after this time for each place ahead, so that a long queue causes few answers.
 const REPORT_PER_PLACE: Duration = Duration::from_millis(100);
 const REPORT_AFTER_MIN: Duration = Duration::from_secs(1);
+
+/// The log notes each poll of a ticket that units are saved for, but not more often than this.
+const SAVING_NOTED_AFTER: Span = Span::from_secs(1);
 
 /// A request that waits.
 #[derive(Debug, Serialize, ToSchema)]
@@ -97,6 +102,8 @@ struct Seen {
     keep_in: Span,
     /// The time from then until it lapses.
     margin: Span,
+    /// Whether the log must note a poll now.
+    is_due: bool,
 }
 
 /// Passes a ticket over if its poll is dropped, because its connection has ended. A client that still waits then repeats
@@ -111,17 +118,42 @@ impl Drop for Absence<'_> {
         let (Some(ticket), Ok(runtime)) = (self.ticket, tokio::runtime::Handle::try_current()) else {
             return;
         };
-        let api = self.api.clone();
-        runtime.spawn(async move {
-            if api
-                .cluster()
-                .ledger(|ledger| ledger.supports(Feature::JobQueue) && ledger.ticket(ticket).is_some())
-            {
-                // If this fails, the ticket misses one turn.
-                let _ = api.propose(by_client(&api, Command::PassOverTicket { ticket })).await;
-            }
-        });
+        runtime.spawn(pass_over(self.api.clone(), ticket));
     }
+}
+
+/// A saving first gets the time in which its client can poll again, on any node.
+async fn pass_over(api: Api, ticket: TicketNo) {
+    let seen = || {
+        let read = |ledger: &Ledger| ledger.ticket(ticket).map(|it| (it.turn, it.asked_at));
+        api.cluster()
+            .ledger(|ledger| read(ledger).filter(|_| ledger.supports(Feature::JobQueue)))
+    };
+    let Some((turn, asked_at)) = seen() else { return };
+    if turn == Turn::Saving {
+        sleep(Duration::from_millis(ABSENCE.ms()) + HOLD_MIN).await;
+        if seen().is_none_or(|(_, since)| since != asked_at) {
+            return;
+        }
+    }
+    // If this fails, the ticket misses one turn, or lapses.
+    let _ = api.propose(by_client(&api, Command::PassOverTicket { ticket })).await;
+}
+
+/// Ends the ticket of an acquire that the rules have refused permanently. Otherwise its client would seem to have given up.
+pub(crate) async fn ending_ticket(api: &Api, session: &SessionId, refusal: ApiError) -> ApiError {
+    let own = |ledger: &Ledger| Some(ledger.ticket_by_hash(&session.hash())?.no);
+    if matches!(refusal.code(), Code::DeniedByRule | Code::UseTooLarge)
+        && let Some(ticket) = api.cluster().ledger(own)
+    {
+        let leave = Proposal {
+            actor: Actor::System,
+            ..by_client(api, Command::LeaveQueue { ticket })
+        };
+        // If this fails, the client ends it.
+        let _ = api.propose(leave).await;
+    }
+    refusal
 }
 
 impl Seen {
@@ -133,9 +165,11 @@ impl Seen {
             // The plan may have got a longer heartbeat since the ticket's deadline was set.
             let life = ticket.deadline.since(ticket.asked_at);
             let due = ticket.asked_at.after(heartbeat.min(Span::from_ms(life.ms() / 7 * 6)));
+            let now = ledger.session_time();
             Some(Self {
                 place: ledger.place_in_queue(ticket),
-                keep_in: due.since(ledger.session_time()),
+                keep_in: due.since(now),
+                is_due: due <= now || (ticket.turn == Turn::Saving && now.since(ticket.asked_at) >= SAVING_NOTED_AFTER),
                 margin: ticket.deadline.since(due),
             })
         };
@@ -194,7 +228,7 @@ async fn keep(api: &Api, hash: &SessionHash) -> Result<Seen, ApiError> {
     // A node that is cut off must not keep a client waiting while its ticket lapses.
     api.cluster().barrier().await?;
     let seen = Seen::of(api, hash)?;
-    if seen.keep_in > Span::default() {
+    if !seen.is_due {
         return Ok(seen);
     }
     let ticket = seen.place.ticket;

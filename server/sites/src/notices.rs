@@ -10,10 +10,11 @@ use usher_api::http::time::Timestamp;
 use usher_api::site_notices::Granted;
 use usher_node::documents::{self, Stored};
 use usher_node::signer::{point, seconds};
+use usher_reports::sites::mark::mark;
 
 use crate::fitting::{Fitted, Fitting, plan_of};
 use crate::lineage::UNSTATED_VERSION;
-use crate::record::{SiteRecord, mark, site_id};
+use crate::record::{SiteRecord, site_id};
 use crate::terms;
 
 /// More would hide the change that they are about.
@@ -48,11 +49,16 @@ pub fn about(api: &Api, granted: Granted) -> Vec<String> {
     meant.map(|notice| notice.text).take(NOTICES_MAX).collect()
 }
 
-/// The sentences about licenses that their sites cannot take.
-pub fn alerts(api: &Api) -> Vec<String> {
-    let notices = documents::each::<SiteRecord>(api.cluster(), None).flat_map(|it| of_record(api, &it.value));
-    let alerts = notices.filter(|notice| notice.is_alert);
-    alerts.map(|notice| notice.text).take(NOTICES_MAX).collect()
+/// The sentences about licenses that their sites cannot take. Other calls get their turn after each site.
+pub async fn alerts(api: &Api) -> Vec<String> {
+    let mut texts = Vec::new();
+    for site in documents::each::<SiteRecord>(api.cluster(), None) {
+        let alerts = of_record(api, &site.value).into_iter().filter(|notice| notice.is_alert);
+        texts.extend(alerts.map(|notice| notice.text));
+        tokio::task::yield_now().await;
+    }
+    texts.truncate(NOTICES_MAX);
+    texts
 }
 
 fn of_record(api: &Api, record: &SiteRecord) -> Vec<Notice> {

@@ -2,11 +2,9 @@
 
 use licensing::document::Collection;
 use licensing::id::{ClusterId, DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::site::AT_SITE;
 use licensing::time::{At, Span};
 use serde::{Deserialize, Serialize};
-use usher_node::documents::{self, Document, Stored};
+use usher_node::documents::Document;
 
 use crate::lineage::Divergence;
 use crate::view::UsageSummary;
@@ -59,26 +57,7 @@ impl Document for SiteRecord {
     const COLLECTION: Collection = Collection::named("sites");
 }
 
-/// Marks a license as granted to a site. It is stored under the license's id.
-#[derive(Serialize, Deserialize)]
-pub(crate) struct AtSite {
-    /// The site's cluster id.
-    pub(crate) site: String,
-}
-
-impl Document for AtSite {
-    const COLLECTION: Collection = AT_SITE;
-}
-
 /// The id of a site's record; `None` if the text is not a cluster id.
 pub(crate) fn site_id(cluster: &str) -> Option<DocumentId> {
     Some(DocumentId::from_bytes(*cluster.parse::<ClusterId>().ok()?.as_bytes()))
-}
-
-pub(crate) const fn mark_id(license: LicenseId) -> DocumentId {
-    DocumentId::from_bytes(*license.as_bytes())
-}
-
-pub(crate) fn mark(ledger: &Ledger, license: LicenseId) -> Option<Stored<AtSite>> {
-    documents::get(ledger, mark_id(license))
 }

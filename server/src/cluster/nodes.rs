@@ -171,9 +171,8 @@ pub(super) async fn view(api: &Api) -> ClusterView {
     let status = api.cluster().status_by_leader().await;
     let of_nodes = notices::of_nodes(api.cluster(), &status).await;
     let of_payments = Vec::from_iter(usher_billing::api::payment_warning(api).await);
-    let own = api.clone();
-    let of_sites = tokio::task::spawn_blocking(move || usher_sites::notices::alerts(&own));
-    let (of_sites, missing) = (of_sites.await.unwrap_or_default(), api.cluster().audit_missing());
+    let of_sites = usher_sites::notices::alerts(api).await;
+    let missing = api.cluster().audit_missing();
     let read = |ledger: &Ledger| {
         let present = ledger.nodes().filter(|node| node.removed_at.is_none());
         let nodes = present

@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 
 use clap::{Args, Subcommand, ValueEnum};
 use jiff::Timestamp;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 use super::Answered;
 use super::connection::Connection;
 use super::output::{Cell, Output};
-use super::parse;
 use super::resource::{Kind, Listing, Paging, cell, minute, text};
+use super::{parse, unit_flags};
 use crate::client::{Call, Client, segment};
 use export::{Content, Export};
 
@@ -170,7 +170,7 @@ fn share(share: &Value) -> impl Iterator<Item = String> {
         .chain(waited)
 }
 
-/// What an edit changed, such as `seats: 5 → 8`.
+/// What an edit changed, such as `seats: 5 → 8`. Of a plan's units, only those that differ are shown.
 fn changes(item: &Value) -> String {
     let short = |value: &Value| match value {
         Value::Null => "none".to_owned(),
@@ -181,9 +181,35 @@ fn changes(item: &Value) -> String {
         other => other.to_string(),
     };
     let one = |change: &Value| {
-        let before = change.get("before").map(|before| format!("{} → ", short(before)));
-        let field = text(change, "/field").replace('_', " ");
-        format!("{field}: {}{}", before.unwrap_or_default(), short(&change["after"]))
+        let field = text(change, "/field");
+        let (before, after) = (change.get("before"), &change["after"]);
+        let (before, after) = match field.as_str() {
+            "units" | "counted_features" => {
+                let list = if field == "units" {
+                    unit_flags::units
+                } else {
+                    unit_flags::features
+                };
+                let shown = |own: &Value, other: Option<&Value>| {
+                    let differs = |(name, value): &(&String, &Value)| other.is_none_or(|it| it[name] != **value);
+                    let members = own.as_object().into_iter().flatten().filter(differs);
+                    let members: Map<_, _> = members.map(|(name, value)| (name.clone(), value.clone())).collect();
+                    let listed = list(&json!({&field: members}));
+                    Some(listed.as_text())
+                        .filter(|it| !it.is_empty())
+                        .unwrap_or("none")
+                        .to_owned()
+                };
+                (before.map(|it| shown(it, Some(after))), shown(after, before))
+            }
+            _ => (before.map(short), short(after)),
+        };
+        let name = if field.contains('.') {
+            field
+        } else {
+            field.replace('_', " ")
+        };
+        format!("{name}: {}{after}", before.map(|it| it + " → ").unwrap_or_default())
     };
     let changes = item["changes"].as_array();
     let texts: Vec<String> = changes.into_iter().flatten().map(one).collect();

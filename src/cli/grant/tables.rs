@@ -3,7 +3,8 @@
 use serde_json::Value;
 
 use crate::cli::output::{Cell, Page, Style};
-use crate::cli::resource::{Column, cell, entitlements, minute, number, span, text};
+use crate::cli::plan::grace;
+use crate::cli::resource::{Column, cell, entitlements, minute, number, text};
 use crate::cli::seat_kind::seats_text;
 use crate::cli::unit_flags::counts;
 
@@ -13,7 +14,7 @@ const LICENSES: &[Column] = &[
     ("OVERAGE", |item| number(item, "/terms/overage_max")),
     ("EXPIRES", |item| minute(item, "/expires_at")),
     ("OFFLINE", |item| cell(item, "/terms/offline")),
-    ("GRACE", |item| span(item, "/terms/grace_seconds")),
+    ("GRACE", |item| Cell::new(grace(&item["terms"]))),
     ("ENTITLEMENTS", |item| entitlements(item, "/terms/entitlements")),
 ];
 

@@ -137,7 +137,8 @@ impl Verb {
             Self::Activations { which, search, paging } => {
                 let path = which.path(KIND.path);
                 let call = || Call::get(&path).with("search", search.as_ref());
-                KIND.write(
+                let kind = super::for_license(client, Some(&which.license), KIND).await;
+                kind.write(
                     output,
                     &Listing::fetch(client, &paging, ("cursor", "next_cursor"), call).await?,
                 )

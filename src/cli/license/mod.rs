@@ -31,7 +31,7 @@ use super::export::{self, Exportable};
 use super::key_mail;
 use super::output::{Output, remark};
 use super::parse;
-use super::resource::{Listing, Paging, text};
+use super::resource::{Kind, Listing, Paging, text};
 use crate::client::{Call, CallError, Client};
 use change::{Create, Update};
 use view::KIND;
@@ -444,3 +444,18 @@ const KEY_ONCE: &str = "\nSave the license key now: it is not stored and cannot 
 /// Printed after a move.
 const KEY_STAYS: &str = "Its key still works; `usher license rotate-key --end-sessions` replaces it.";
 const RULES_STAY: &str = "Warning: the rules of the former customer still apply, and may refuse the new one. See `usher license rules list`.";
+
+const AT_SITE: &str = "This license is granted to a site. Only the site knows who uses it.";
+
+/// Only for a hint, so a license that cannot be read is no error.
+async fn is_at_site(client: &Client, license: &str) -> bool {
+    KIND.get(client, license).await.is_ok_and(|it| it["at_site"] == true)
+}
+
+/// A list of who uses a license. If that is at a site, an empty list says so.
+pub(super) async fn for_license(client: &Client, license: Option<&str>, list: Kind) -> Kind {
+    match license {
+        Some(license) if is_at_site(client, license).await => Kind { none: AT_SITE, ..list },
+        _ => list,
+    }
+}

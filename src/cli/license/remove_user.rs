@@ -133,7 +133,12 @@ async fn is_site(client: &Client) -> Result<bool, CallError> {
 /// The rule comes first, so that an application whose session ends gets no new one.
 async fn remove(client: &Client, license: &Value, names: &[String]) -> Result<Value, CallError> {
     let id = text(license, "/id");
-    deny(client, &id, names).await?;
+    let rules = deny(client, &id, names).await?;
+    for warning in items(&rules, "warnings").map(|it| text(it, "/problem")) {
+        if warning.contains("removed users") {
+            remark(&format!("{id}: {warning}."));
+        }
+    }
     let (mut unassigned, mut ended) = (false, 0);
     for name in names {
         let is_own = |it: &Value| {
@@ -159,8 +164,8 @@ async fn remove(client: &Client, license: &Value, names: &[String]) -> Result<Va
     }))
 }
 
-/// Adds names to the group, and makes the rule that denies it the first.
-async fn deny(client: &Client, license: &str, names: &[String]) -> Result<(), CallError> {
+/// Adds names to the group, and makes the rule that denies it the first. Returns the new rules.
+async fn deny(client: &Client, license: &str, names: &[String]) -> Result<Value, CallError> {
     let path = format!("{}/rules", KIND.one(license));
     let old = client.call(Call::get(&path)).await?;
     let (own, mut groups): (Vec<_>, Vec<_>) = items(&old, "groups").cloned().partition(|group| group["name"] == GROUP);
@@ -185,7 +190,7 @@ async fn deny(client: &Client, license: &str, names: &[String]) -> Result<(), Ca
         .chain(items(&old, "rules").filter(|rule| !is_own(rule)))
         .collect();
     let new = json!({"if_version": old["version"], "patience_seconds": old["patience_seconds"], "groups": groups, "rules": rules});
-    client.call(Call::put(&path, &new)).await.map(drop)
+    client.call(Call::put(&path, &new)).await
 }
 
 /// Disables the account with this address, if it belongs to one of these licenses' customers.

@@ -5,14 +5,19 @@ use std::path::PathBuf;
 use anyhow::Context;
 use serde_json::json;
 
-use super::units_view::{holders_table, units_table};
+use super::units_view::{Shown, holders_table, units_table};
 use crate::cli::Answered;
 use crate::cli::failure::Failure;
 use crate::cli::output::{Output, remark};
 use crate::cli::resource::{cell, minute, state};
 use crate::client::{Call, Client};
 
-pub(super) async fn show(client: &Client, output: Output, key: Option<String>, file: Option<PathBuf>) -> Answered {
+pub(super) async fn show(
+    client: &Client,
+    output: Output,
+    (key, file): (Option<String>, Option<PathBuf>),
+    shown: &Shown,
+) -> Answered {
     let key = match (file, key) {
         (Some(file), _) => pasted::read_file(&file).context("--license-key-file")?.to_string(),
         (None, Some(key)) => key,
@@ -36,7 +41,7 @@ pub(super) async fn show(client: &Client, output: Output, key: Option<String>, f
         if used.is_null() {
             return details;
         }
-        details + "\n" + &units_table(*page, used) + &holders_table(*page, used)
+        details + "\n" + &units_table(*page, used, shown) + &holders_table(*page, used)
     })?;
     if used.is_null() {
         remark("This is the key of a trial, which shows no use.");

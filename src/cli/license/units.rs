@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use serde_json::{Value, json};
 
-use super::units_view::{queue_tables, units_table};
+use super::units_view::{Shown, items, queue_tables, units_table};
 use super::{Which, status, time_zone};
 use crate::cli::failure::Failure;
 use crate::cli::output::{Output, remark};
@@ -31,12 +31,15 @@ Examples:
         set: Vec<(String, Value)>,
 
         /// A unit that the plan lacks, for this license alone; can be repeated
-        #[arg(long = "unit", value_name = "NAME=N[:largest]", value_parser = unit_flags::unit, conflicts_with = "set")]
+        #[arg(long = "unit", value_name = "NAME=N[:sum|:largest]", value_parser = unit_flags::unit, conflicts_with = "set")]
         units: Vec<(String, Value)>,
 
         /// Take such a unit away; can be repeated
         #[arg(long, value_name = "NAME", conflicts_with = "set")]
         remove_unit: Vec<String>,
+
+        #[command(flatten)]
+        shown: Shown,
     },
     /// Add to a unit until a date; additions add up and end by themselves
     #[command(after_help = "\
@@ -103,6 +106,9 @@ It shows who uses the license only after `usher license rules show-names LICENSE
         /// A file that contains the license key
         #[arg(long, value_name = "FILE", env = "USHER_LICENSE_KEY_FILE", value_parser = parse::path())]
         license_key_file: Option<PathBuf>,
+
+        #[command(flatten)]
+        shown: Shown,
     },
     /// Print how much of a unit is free, as one integer for a job scheduler
     #[command(after_help = "\
@@ -150,25 +156,34 @@ impl Verb {
     }
 
     pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
-        let units = match self {
+        let (units, shown) = match self {
             Self::Units {
                 which,
                 set,
                 units,
                 remove_unit,
+                mut shown,
             } => {
+                shown.changed = set.iter().chain(&units).map(|(name, _)| name.clone()).collect();
+                let path = which.path("units");
                 let body = match (set.is_empty(), units.is_empty() && remove_unit.is_empty()) {
                     (true, true) => None,
                     (false, _) => Some(json!({"own": by_name("--set", set)?})),
                     (true, false) => Some(json!({"units": by_name("--unit", units)?, "remove_units": remove_unit})),
                 };
-                let path = which.path("units");
-                client
-                    .call(
-                        body.as_ref()
-                            .map_or_else(|| Call::get(&path), |body| Call::patch(&path, body)),
-                    )
-                    .await?
+                let before = if remove_unit.is_empty() {
+                    Value::Null
+                } else {
+                    client.call(Call::get(&path)).await?
+                };
+                let call = body
+                    .as_ref()
+                    .map_or_else(|| Call::get(&path), |body| Call::patch(&path, body));
+                let after = client.call(call).await?;
+                if !before.is_null() {
+                    remark_on_removed(client, &which, &before, &after).await?;
+                }
+                (after, shown)
             }
             Self::AddUnits {
                 which,
@@ -177,11 +192,17 @@ impl Verb {
             } => {
                 let body =
                     json!({"unit": unit, "count": count, "until": time_zone::resolve(client, Some(until)).await?});
-                client.call(Call::post(&which.path("add-units"), &body)).await?
+                (
+                    client.call(Call::post(&which.path("add-units"), &body)).await?,
+                    Shown::default(),
+                )
             }
             Self::EndAddition { which, addition } => {
                 let body = json!({"id": addition.to_string()});
-                client.call(Call::post(&which.path("end-addition"), &body)).await?
+                (
+                    client.call(Call::post(&which.path("end-addition"), &body)).await?,
+                    Shown::default(),
+                )
             }
             Self::Queue { which, limit } => return queue(client, output, &which, limit).await,
             Self::EndTicket { which, ticket } => {
@@ -192,8 +213,9 @@ impl Verb {
             Self::Status {
                 license_key,
                 license_key_file,
+                shown,
             } => {
-                return status::show(client, output, license_key, license_key_file).await;
+                return status::show(client, output, (license_key, license_key_file), &shown).await;
             }
             Self::Free { unit, group, total } => return free(client, output, &unit, group, total).await,
             Self::FreeToken(which) => {
@@ -201,10 +223,26 @@ impl Verb {
                 return Ok(output.answer(&answer, |_| text(&answer, "/token") + "\n")?);
             }
         };
-        output.answer(&units, |page| units_table(*page, &units))?;
+        output.answer(&units, |page| units_table(*page, &units, &shown))?;
         remark_on_sites(&units);
         Ok(())
     }
+}
+
+/// Says what is left of units that were taken away: their use, and their rules.
+async fn remark_on_removed(client: &Client, which: &Which, before: &Value, after: &Value) -> Answered {
+    let is_gone = |old: &&Value| items(after, "units").all(|new| new["unit"] != old["unit"]);
+    for unit in items(before, "units").filter(is_gone).filter(|it| it["in_use"] != 0) {
+        let [used, name] = ["/in_use", "/unit"].map(|member| text(unit, member));
+        remark(&format!(
+            "Sessions still use {used} {name}. They continue, and nobody gets it again."
+        ));
+    }
+    let rules = client.call(Call::get(&which.path("rules"))).await?;
+    for warning in items(&rules, "warnings").filter(|it| text(it, "/field").ends_with(".unit")) {
+        remark(&(text(warning, "/problem") + "."));
+    }
+    Ok(())
 }
 
 async fn queue(client: &Client, output: Output, which: &Which, limit: u8) -> Answered {
@@ -213,6 +251,7 @@ async fn queue(client: &Client, output: Output, which: &Which, limit: u8) -> Ans
         .await?;
     output.answer(&queue, |page| queue_tables(*page, &queue))?;
     match queue["total"].as_u64().unwrap_or_default() {
+        0 if super::is_at_site(client, &which.license).await => remark(super::AT_SITE),
         0 => remark("Nobody is waiting."),
         total if total > limit.into() => remark(&format!("These are the first {limit} of {total} tickets.")),
         _ => {}

@@ -1,5 +1,6 @@
 //! How the units, the queue and the holders of a license are shown.
 
+use clap::Args;
 use serde_json::Value;
 
 use crate::cli::output::{Cell, Page};
@@ -11,7 +12,41 @@ pub(super) fn items<'a>(answer: &'a Value, member: &str) -> impl Iterator<Item =
     answer[member].as_array().into_iter().flatten()
 }
 
-pub(super) fn units_table(page: Page, answer: &Value) -> String {
+/// Of more units, the table leaves out those that are idle.
+const ROWS_MAX: usize = 30;
+
+/// Which units a table has. JSON has all.
+#[derive(Debug, Default, Args)]
+#[group(multiple = false)]
+pub(super) struct Shown {
+    /// Only units whose name contains this text
+    #[arg(long, value_name = "TEXT")]
+    search: Option<String>,
+
+    /// Show idle units too, even if there are more than 30 units
+    #[arg(long)]
+    all: bool,
+
+    /// Those that the command has named.
+    #[arg(skip)]
+    pub(super) changed: Vec<String>,
+}
+
+impl Shown {
+    fn has(&self, unit: &Value, is_long: bool) -> bool {
+        let name = text(unit, "/unit");
+        if let Some(search) = &self.search {
+            return name.contains(&search.to_lowercase());
+        }
+        let is_busy = ["in_use", "set_aside"].iter().any(|member| unit[member] != 0);
+        let has_additions = items(unit, "additions").next().is_some();
+        self.all || !is_long || is_busy || has_additions || name == "seats" || self.changed.contains(&name)
+    }
+}
+
+pub(super) fn units_table(page: Page, answer: &Value, shown: &Shown) -> String {
+    let total = items(answer, "units").count();
+    let units = || items(answer, "units").filter(|unit| shown.has(unit, total > ROWS_MAX + 1));
     let row = |unit: &Value| {
         let is_unlimited = unit["unit"] == "seats" && seats_text(unit, "/amount") == "unlimited";
         let limited = |member| {
@@ -36,9 +71,13 @@ pub(super) fn units_table(page: Page, answer: &Value) -> String {
             })
             .collect()
     };
-    let rows: Vec<_> = items(answer, "units").map(row).collect();
-    let table = page.table(&["UNIT", "AMOUNT", "IN USE", "RESERVED", "SET ASIDE", "FREE"], &rows);
-    let additions = items(answer, "units").flat_map(|unit| {
+    let rows: Vec<_> = units().map(row).collect();
+    let mut table = page.table(&["UNIT", "AMOUNT", "IN USE", "RESERVED", "SET ASIDE", "FREE"], &rows);
+    if shown.search.is_none() && rows.len() < total {
+        let hidden = total - rows.len();
+        table = format!("{table}{hidden} idle units are not shown; use --all or --search.\n");
+    }
+    let additions = units().flat_map(|unit| {
         items(unit, "additions").map(|it| {
             vec![
                 cell(it, "/id"),

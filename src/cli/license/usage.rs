@@ -4,6 +4,7 @@ use clap::Args;
 use raft::seams::{Clock, SystemClock};
 use serde_json::{Value, json};
 
+use super::units_view::items;
 use super::{Which, usage_of_units};
 use crate::cli::Answered;
 use crate::cli::failure::Failure;
@@ -51,9 +52,9 @@ impl Usage {
         let license = super::KIND.get(client, &self.which.license).await?;
         if has_activations(&license) {
             let answer = figure("activations", self.days, None).await.map_err(fewer_days)?;
-            return Ok(output.answer(&answer, |page| {
-                page.details(&activation_lines(&answer, license["trial"] == true))
-            })?);
+            let mut lines = activation_lines(&answer, license["trial"] == true);
+            lines.push(("purchases", Cell::new(purchases(&answer))));
+            return Ok(output.answer(&answer, |page| page.details(&lines))?);
         }
         let mut answer = json!({
             "idle": figure("idle", self.days, None).await.map_err(fewer_days)?,
@@ -152,6 +153,7 @@ fn lines(answer: &Value, is_named: bool) -> Vec<(String, String)> {
         line("from", time("/idle/from")),
         line("to", time("/idle/to")),
         line("data", on_record(answer)),
+        line("purchases", purchases(&answer["idle"])),
         line("seats", seats),
         line("in use", in_use(&answer["idle"], is_judged)),
         line("refusals", refusals(answer, is_judged && !is_at_site)),
@@ -172,6 +174,16 @@ fn lines(answer: &Value, is_named: bool) -> Vec<(String, String)> {
     lines.push(line("forecast", forecast(&answer["forecast"])));
     lines.extend(usage_of_units::lines(answer));
     lines
+}
+
+/// The licenses with which this one adds up at its site.
+fn purchases(about: &Value) -> String {
+    let others: Vec<_> = items(about, "together_with").filter_map(Value::as_str).collect();
+    let included = (!others.is_empty()).then(|| format!("these figures include {}", others.join(", ")));
+    let newer = about["reported_under"].as_str().map(|other| {
+        format!("the site now reports this license together with {other}; see `usher license usage {other}`")
+    });
+    included.into_iter().chain(newer).collect::<Vec<_>>().join("; ")
 }
 
 /// Shown if the history is shorter than the requested period.
@@ -224,7 +236,13 @@ fn refusals(answer: &Value, is_judged: bool) -> String {
         return String::new();
     }
     let hours = answer["peaks"]["items"].as_array().into_iter().flatten();
-    let all: u64 = hours.filter_map(|hour| hour["refusals"].as_u64()).sum();
+    // A site reports each attempt, and not which of them were retries.
+    let member = if answer["idle"]["at_site"] == true {
+        "refused"
+    } else {
+        "refusals"
+    };
+    let all: u64 = hours.filter_map(|hour| hour[member].as_u64()).sum();
     match (all, answer["what_if"]["refusals"].as_u64().filter(|_| is_judged)) {
         (0, _) => "none".to_owned(),
         (all, None) => all.to_string(),

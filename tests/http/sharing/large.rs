@@ -98,7 +98,7 @@ async fn rules_that_combine_use_every_reservation_and_apply_every_maximum() {
     pool.job("b", 2, &[ANN]).await.expect(200);
     pool.job("c", 3, &[ROB]).await.problem(409, "RULE_LIMIT_REACHED");
 
-    let summary = "2 rules added, 2 rules removed, 1 group changed; the rules combine";
+    let summary = "2 rules added, 2 rules removed, 1 group new, gone or with other members; the rules combine";
     until("the audit record", async || {
         let audit = pool.server.get("/audit?command=set_rules").await.expect(200);
         audit.to_string().contains(summary).then_some(())

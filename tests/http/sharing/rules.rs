@@ -153,3 +153,17 @@ async fn a_released_client_finds_a_license_full_whose_seats_are_all_reserved() {
     let refused = pool.server.acquire(&pool.sold.key, "an-old-laptop").await;
     refused.problem(409, "SEAT_LIMIT_REACHED");
 }
+
+#[tokio::test]
+async fn a_waiting_job_that_a_new_rule_denies_is_recorded_as_refused() {
+    let pool = Pool::of_cores().await;
+    pool.run("a", 8).await;
+    pool.job("b", 1, &[BOB, WAIT]).await.expect(202);
+    let rules = json!({"rules": [{"effect": "deny", "match": {"system_users": ["bob"]}}]});
+    pool.put_rules(rules).await.expect(200);
+    pool.job("b", 1, &[BOB, WAIT]).await.problem(403, "DENIED_BY_RULE");
+    assert_eq!(pool.server.get(&pool.path("queue")).await.expect(200)["total"], 0);
+    pool.server.server.node().cluster().latest_history().await.unwrap();
+    let left = pool.server.get("/audit?event=left_queue").await.expect(200);
+    assert_eq!(left["items"][0]["reason"], "refused");
+}

@@ -3453,7 +3453,7 @@ export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
         /** @description The fields that all figures have. */
-        AboutFigure: {
+        AboutFigure: components["schemas"]["SitePurchases"] & {
             /**
              * @description `true` if the license is granted to a site. The period is then limited to what the site has reported, and is empty
              *     without a report. Waits, names and the effect of more seats are never reported. Missing otherwise.
@@ -3574,7 +3574,7 @@ export interface components {
         /** @description Plain text that explains how to use a license key. `{key}` stands for the key. */
         ActivationText: string;
         /** @description The activations of a license in a period. */
-        ActivationsByDay: {
+        ActivationsByDay: components["schemas"]["SitePurchases"] & {
             /** @description `true` if the license is granted to a site. Days that it has not reported are left out. Missing otherwise. */
             at_site?: boolean | null;
             /** @description For a trial: the licenses that were first used in the period on a computer that had it. Missing otherwise. */
@@ -5459,7 +5459,7 @@ export interface components {
              * @description 0 until they are first set; increases with every change. Also sent as `ETag`.
              */
             version: number;
-            /** @description The values that probably match nobody. Missing if there are none. */
+            /** @description What probably does not do what was meant. Missing if there are none. */
             warnings?: components["schemas"]["RuleWarning"][];
         };
         /**
@@ -8848,7 +8848,7 @@ export interface components {
         };
         /** @description A user, group, network, host or project, as rules match it. */
         RuleValue: string;
-        /** @description A value of a rule or a group that probably matches nobody. */
+        /** @description A part of a rule or a group that probably does not do what was meant. */
         RuleWarning: {
             field: string;
             problem: string;
@@ -9293,6 +9293,12 @@ export interface components {
             serial: number;
             /** @description The site's cluster id. */
             site: string;
+        };
+        /** @description Licenses of one plan add up at their site, which reports their usage under one of them. */
+        SitePurchases: {
+            reported_under?: components["schemas"]["LicenseId"] | null;
+            /** @description The other licenses whose use these figures include. Their present amounts are added. Missing if there are none. */
+            together_with?: components["schemas"]["LicenseId"][];
         };
         /** @description A site's request for a grant. */
         SiteRequest: {

@@ -54,6 +54,13 @@ export function fieldText(command: string | null | undefined, field: string, val
   return termText(field, value);
 }
 
+/** Of a plan's units or counted features, those that the other side lacks or has with another value. */
+function differing(field: string, own: unknown, other: unknown): unknown {
+  if (!['units', 'counted_features'].includes(field) || !own || !other) return own;
+  const others = new Map(Object.entries(other).map(([name, value]) => [name, JSON.stringify(value)]));
+  return Object.fromEntries(Object.entries(own).filter(([name, value]) => others.get(name) !== JSON.stringify(value)));
+}
+
 /** The fields that a record changed, or what its session was charged. */
 export function changeTexts({ command, changes = [], share }: Record): ChangeText[] {
   const { waited_seconds, ...charged } = share ?? {};
@@ -63,8 +70,8 @@ export function changeTexts({ command, changes = [], share }: Record): ChangeTex
   ];
   const texts = fields.map(({ field, before, after }) => ({
     name: fieldName(field),
-    before: before === undefined ? undefined : fieldText(command, field, before),
-    after: fieldText(command, field, after),
+    before: before === undefined ? undefined : fieldText(command, field, differing(field, before, after)),
+    after: fieldText(command, field, differing(field, after, before)),
   }));
   return waited_seconds == null ? texts : [...texts, { name: 'Waited', after: durationText(waited_seconds) }];
 }

@@ -90,7 +90,8 @@ function OfLicense({ license }: { license: License }) {
   const isActivated = countsComputers(license);
   // With any number of seats, only the units can be scarce.
   const isPool = kindOf(license) === 'units' && isUnlimited(license.seats.limit);
-  const peaks = useQuery({ ...figureQuery<Peaks>(id, 'peaks', asked), enabled: !isActivated && !isPool });
+  const needsPeaks = license.at_site || (!isActivated && !isPool);
+  const peaks = useQuery({ ...figureQuery<Peaks>(id, 'peaks', asked), enabled: needsPeaks });
   return (
     <>
       <Panel
@@ -108,6 +109,7 @@ function OfLicense({ license }: { license: License }) {
         {license.at_site && (
           <Status tone="quiet">
             This license is at a site. The figures have only the times for which its reports were imported.
+            {peaks.data && <Purchases peaks={peaks.data} />}
           </Status>
         )}
         {isActivated ? (
@@ -154,6 +156,20 @@ function OfLicense({ license }: { license: License }) {
       ) : (
         !isActivated && (peaks.data || !peaks.error) && <Further of={license} asked={asked} />
       )}
+    </>
+  );
+}
+
+/** Licenses of one plan add up at their site, which reports them under one. */
+function Purchases({ peaks: { reported_under, together_with = [] } }: { peaks: Peaks }) {
+  if (!reported_under) return together_with.length > 0 && ` They include ${together_with.join(', ')}.`;
+  return (
+    <>
+      {' The site reports it together with '}
+      <Link to="/usage" search={{ license: reported_under }}>
+        {reported_under}
+      </Link>
+      .
     </>
   );
 }

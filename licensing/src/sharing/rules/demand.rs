@@ -1,5 +1,6 @@
 //! Turns a request into a demand: its cost by the plan, and the rules that it meets.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use crate::catalogue::Terms;
@@ -78,7 +79,7 @@ fn charges(units: Option<&UnitTerms>, named: Option<&Counts>) -> Result<Vec<Char
     let cost = terms.cost(named).map_err(|name| {
         let problem = format!(
             "the license has no unit or counted feature `{name}`; it has {}",
-            listed(terms.names())
+            listed_near(&name, terms.names())
         );
         invalid("use", problem)
     })?;
@@ -100,11 +101,30 @@ fn charges_of_features<'a>(terms: &'a UnitTerms, named: Option<&'a Counts>) -> i
 
 /// Names for a message. A list that is longer than a plan of release 0.3.0 can have is shortened.
 pub fn listed<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    let names: Vec<_> = names.collect();
+    listed_near("", names)
+}
+
+/// The same, for an unknown name. A shortened list has the names whose beginning and end are most like it.
+pub fn listed_near<'a>(unknown: &str, names: impl Iterator<Item = &'a str>) -> String {
+    let mut names: Vec<_> = names.collect();
+    let likeness = |name: &str| {
+        let is_same = |(one, other): &(u8, u8)| one == other;
+        let start = name.bytes().zip(unknown.bytes()).take_while(is_same).count();
+        start
+            + name
+                .bytes()
+                .rev()
+                .zip(unknown.bytes().rev())
+                .take_while(is_same)
+                .count()
+    };
     match names.len() {
         0 => "none".to_owned(),
         1..=80 => names.join(", "),
-        count => format!("{}, and {} more", names[..10].join(", "), count - 10),
+        count => {
+            names.sort_by_key(|name| Reverse(likeness(name)));
+            format!("{}, and {} more", names[..10].join(", "), count - 10)
+        }
     }
 }
 

@@ -105,9 +105,13 @@ impl Ledger {
         let units = self.unit_terms_of(license).unwrap_or(&none);
         let (mut decided, mut reserved, mut keys) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
         let accepted = self.accepted_reservations(license);
+        // A rule whose unit was removed must not block other changes.
+        let stored: BTreeSet<_> = self.accepted_rules(license).map(Rule::key).collect();
         for (place, rule) in rules.rules.iter().enumerate() {
             let field = format!("rules[{place}]");
-            self.check_counter(&field, rule, units)?;
+            if !stored.contains(&rule.key()) || units.features.contains_key(rule.counter.name()) {
+                self.check_counter(&field, rule, units)?;
+            }
             validate_effect(&field, rule.effect)?;
             validate::optional(rule.subjects.as_deref(), |subjects| {
                 validate_subjects(&format!("{field}.match"), subjects, Some(&groups))
@@ -144,13 +148,18 @@ impl Ledger {
     /// What the present rules reserve. If an amount was lowered below that, other edits are still possible.
     fn accepted_reservations(&self, license: LicenseId) -> BTreeMap<&Counter, u64> {
         let mut totals = BTreeMap::new();
-        let present = self.rules(license).filter(|_| self.supports(Feature::RuleSettings));
-        for rule in present.into_iter().flat_map(|row| &row.rules.rules) {
+        for rule in self.accepted_rules(license) {
             if let Effect::Reserve(count) = rule.effect {
                 *totals.entry(&rule.counter).or_default() += u64::from(count);
             }
         }
         totals
+    }
+
+    /// The present rules. Before cluster version 4, they are judged again with each change.
+    fn accepted_rules(&self, license: LicenseId) -> impl Iterator<Item = &Rule> {
+        let present = self.rules(license).filter(|_| self.supports(Feature::RuleSettings));
+        present.into_iter().flat_map(|row| &row.rules.rules)
     }
 
     fn check_counter(&self, field: &str, rule: &Rule, units: &UnitTerms) -> Checked {

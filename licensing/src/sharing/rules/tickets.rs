@@ -8,7 +8,7 @@ use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::not_found;
 use crate::seat::SeatRequest;
 use crate::sharing::rules::admit::Share;
-use crate::sharing::{Departure, Rules, TURN, Ticket, Turn};
+use crate::sharing::{ABSENCE, Departure, Rules, TURN, Ticket, Turn};
 use crate::version::Feature;
 
 impl Ledger {
@@ -89,31 +89,35 @@ impl Ledger {
         self.place_after_serving(no)
     }
 
-    /// Gives a ticket no turn until its client asks again. It keeps its place. A saving stays, because a proxy may have cut
-    /// the connection, and smaller jobs would take what was saved.
+    /// Gives a ticket no turn until its client asks again. It keeps its place. A saving stays if its client has asked within
+    /// [`ABSENCE`], because a proxy may have cut the connection, and smaller jobs would take what was saved.
     pub(crate) fn pass_over_ticket(&mut self, no: TicketNo) -> Outcome {
-        if self
-            .settled_ticket(no)
-            .is_some_and(|ticket| ticket.turn == Turn::Waiting)
-        {
+        let now = self.meta.session_time;
+        let Some(ticket) = self.settled_ticket(no) else {
+            return Outcome::Done;
+        };
+        let (license, is_waiting) = (ticket.license, ticket.turn == Turn::Waiting);
+        let ends_saving = ticket.turn == Turn::Saving && now.since(ticket.asked_at) >= ABSENCE;
+        if is_waiting || ends_saving {
             self.sharing.queues.edit(no, |ticket| ticket.turn = Turn::Missed);
+        }
+        if ends_saving {
+            self.touch_queue(license);
         }
         Outcome::Done
     }
 
-    /// Ends a ticket for its client or an admin. Ending it again changes nothing and is not an error.
+    /// Ends a ticket for its client, an admin, or the node that has refused its acquire. Ending it again changes nothing and
+    /// is not an error.
     pub(crate) fn leave_queue(&mut self, actor: Actor, no: TicketNo) -> Outcome {
         let by_this = self.settled_ticket(no).is_some();
-        let is_by_admin = actor != Actor::Client && self.supports(Feature::JobQueue);
-        self.end_ticket(
-            actor,
-            no,
-            if is_by_admin {
-                Departure::Ended
-            } else {
-                Departure::GaveUp
-            },
-        );
+        let cause = match actor {
+            _ if !self.supports(Feature::JobQueue) => Departure::GaveUp,
+            Actor::Client => Departure::GaveUp,
+            Actor::System => Departure::Refused,
+            _ => Departure::Ended,
+        };
+        self.end_ticket(actor, no, cause);
         Outcome::Released { by_this }
     }
 

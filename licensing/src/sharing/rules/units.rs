@@ -8,7 +8,7 @@ use crate::id::{AdditionNo, LicenseId};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{check_version, not_allowed};
-use crate::sharing::rules::demand::{listed, validate_counts, validate_name};
+use crate::sharing::rules::demand::{listed_near, validate_counts, validate_name};
 use crate::sharing::{
     ADDITIONS_MAX, Addition, COUNT_MAX, ChangeUnits, Counts, LicenseUnits, UNITS_MAX, Unit, UnitChange, UnitLimits,
     UnitTerms, Units,
@@ -81,7 +81,7 @@ impl UnitTerms {
             return Ok(());
         }
         validate_name(field, name, limits)?;
-        let known = listed(self.units.keys().map(|name| &**name));
+        let known = listed_near(name, self.units.keys().map(|name| &**name));
         Err(invalid(field, format!("the plan has no unit `{name}`; it has {known}")))
     }
 }

@@ -24,6 +24,9 @@ pub const TICKETS_PER_HOLDER_MAX: u32 = 256;
 /// How long a share stays set aside for its ticket.
 pub const TURN: Span = Span::from_secs(10);
 
+/// How long units stay saved for a ticket whose connection has ended. A client that still waits polls more often.
+pub const ABSENCE: Span = Span::from_secs(30);
+
 /// The state of a ticket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Turn {

@@ -181,16 +181,26 @@ impl Ledger {
         let former = self.site().into_iter().flat_map(|site| &site.allotments);
         let former = former.filter(|old| old.id == granted.id && activation.is_some());
         let mut pools = former.flat_map(|old| &old.pools);
-        if pools.clone().any(|pool| self.loan_count(*pool) > 0) {
-            return Err(not_allowed(
+        let refuse = |problem: &str, pool: &LicenseId| {
+            let (product, plan) = (&granted.product.code, &granted.plan.code);
+            let place = self
+                .supports(Feature::WholeGrants)
+                .then(|| format!(" (plan {product}:{plan}, pool {pool})"));
+            Err(not_allowed(&format!("{problem}{}", place.unwrap_or_default())))
+        };
+        if let Some(pool) = pools.clone().find(|pool| self.loan_count(**pool) > 0) {
+            return refuse(
                 "the grant has activations, which cannot be borrowed; return all loans first",
-            ));
+                pool,
+            );
         }
         let stands = |pool: &LicenseId| !self.license(*pool).is_some_and(is_revoked);
-        if pools.any(|pool| stands(pool) && self.rules(*pool).is_some_and(|row| !row.rules.rules.is_empty())) {
-            return Err(not_allowed(
+        let has_rules = |pool: &LicenseId| self.rules(*pool).is_some_and(|row| !row.rules.rules.is_empty());
+        if let Some(pool) = pools.find(|pool| stands(pool) && has_rules(pool)) {
+            return refuse(
                 "the grant has activations, to which rules do not apply; remove the rules of its pools first",
-            ));
+                pool,
+            );
         }
         Ok(())
     }

@@ -6,6 +6,7 @@ use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
 
 use super::activation_refusals::{all_activated, held_by_revoked_pool, trial_ended, trials_are_full, updates_ended};
+use super::code::Code;
 use super::problem::ApiError;
 use super::rejection::license_expired;
 use crate::counting::LicenseKind;
@@ -64,6 +65,15 @@ pub fn worded(
                 rejection.clone().into()
             }
         },
+        // A site's pools are its own. A grant that leaves a license out suspends them too.
+        Rejection::LicenseRevoked { ref reason, .. } if ledger.site().is_some() => {
+            let detail = format!("The license was revoked: {reason}. Ask your license administrator for a new key.");
+            ApiError::new(Code::LicenseRevoked, detail)
+        }
+        Rejection::LicenseSuspended { ref reason, .. } if ledger.site().is_some() => {
+            let detail = format!("The license is suspended: {reason}. Ask your license administrator.");
+            ApiError::new(Code::LicenseSuspended, detail)
+        }
         _ => rejection.clone().into(),
     }
 }

@@ -9,7 +9,7 @@ use licensing::catalogue::{License, LicenseStatus};
 use licensing::id::{LicenseId, SecretHash, decode_base32, prefixed_base32};
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
-use licensing::sharing::{Counter, UnitTerms, listed};
+use licensing::sharing::{Counter, UnitTerms, listed_near};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -129,7 +129,8 @@ fn free(ledger: &Ledger, license: LicenseId, name: &str, group: Option<&str>) ->
     let feature = terms.and_then(|terms| terms.features.get(name));
     let (unit, cost) = feature.map_or((name, 1), |feature| (&*feature.unit, feature.cost));
     let Some((level, of_group)) = ledger.level(license, &Counter::named(unit), group) else {
-        let known = listed(std::iter::once(Counter::SEATS).chain(terms.into_iter().flat_map(UnitTerms::names)));
+        let names = terms.into_iter().flat_map(UnitTerms::names);
+        let known = listed_near(name, std::iter::once(Counter::SEATS).chain(names));
         return Err(ApiError::field(
             "unit",
             format!("the license has no unit `{name}`; it has {known}"),

@@ -41,7 +41,7 @@ pub(super) struct LicenseRules {
     show_names: bool,
     groups: Vec<RuleGroup>,
     rules: Vec<Rule>,
-    /// The values that probably match nobody. Missing if there are none.
+    /// What probably does not do what was meant. Missing if there are none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     warnings: Vec<RuleWarning>,
@@ -122,13 +122,15 @@ fn switches(api: &Api, license: LicenseId) -> (bool, bool) {
 fn shown(api: &Api, license: LicenseId) -> Resource<LicenseRules> {
     let (rules, version) = stored(api, license);
     let (combine, show_names) = switches(api, license);
+    let is_unseen = |group: &str| api.cluster().ledger(|ledger| ledger.was_group_shown(license, group)) == Some(false);
+    let terms = api.cluster().ledger(|ledger| ledger.unit_terms_of(license).cloned());
+    let terms = terms.unwrap_or_default();
+    let is_gone = |name: &str| !terms.units.contains_key(name) && !terms.features.contains_key(name);
     let shown = LicenseRules {
         version,
         combine,
         show_names,
-        warnings: warnings(&rules, combine, |group| {
-            api.cluster().ledger(|ledger| ledger.was_group_shown(license, group)) == Some(false)
-        }),
+        warnings: warnings(&rules, combine, is_unseen, is_gone),
         patience_seconds: rules.patience.secs_ceil(),
         groups: rules.groups.iter().map(RuleGroup::of).collect(),
         rules: rules.rules.iter().map(Rule::of).collect(),

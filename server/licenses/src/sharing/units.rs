@@ -178,8 +178,15 @@ pub(super) struct OwnUnits {
 }
 
 impl OwnUnits {
-    fn change(self, api: &Api) -> Result<UnitChange, ApiError> {
+    fn change(self, api: &Api, license: LicenseId) -> Result<UnitChange, ApiError> {
         if self.units.is_empty() && self.remove_units.is_empty() {
+            let only_here = api.cluster().ledger(|ledger| ledger.own_units(license));
+            let mut returned = self.own.iter().filter(|(_, amount)| amount.is_none());
+            if let Some((name, _)) = returned.find(|(name, _)| only_here.contains_key(*name)) {
+                let problem =
+                    "the license has this unit itself; remove that, and the plan's unit applies if there is one";
+                return Err(ApiError::field(format!("own.{name}"), problem));
+            }
             return Ok(UnitChange::Own(self.own));
         }
         if !self.own.is_empty() {
@@ -212,10 +219,11 @@ pub(super) async fn set_own_units(
     InPath(text): InPath,
     request: Json<OwnUnits>,
 ) -> Result<Resource<LicenseUnits>, ApiError> {
+    let license = named(&api, &caller, &text).await?;
     let own = ChangeUnits {
-        license: named(&api, &caller, &text).await?,
+        license,
         if_version: seen.or(request.value.if_version),
-        change: request.value.change(&api)?,
+        change: request.value.change(&api, license)?,
     };
     change(&api, &caller, &request.bytes, own).await
 }

@@ -1,15 +1,15 @@
-//! The values of rules that are valid and probably match nobody.
+//! The parts of rules that are valid and probably not meant.
 
 use std::net::IpAddr;
 
-use licensing::sharing::{Rules, Subject};
+use licensing::sharing::{Counter, Effect, REMOVED_USERS, Rule, Rules, Subject};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// More would hide the rules.
 const WARNINGS_MAX: usize = 20;
 
-/// A value of a rule or a group that probably matches nobody.
+/// A part of a rule or a group that probably does not do what was meant.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RuleWarning {
@@ -19,8 +19,22 @@ pub(super) struct RuleWarning {
     problem: String,
 }
 
-/// `is_unseen` says whether no token has shown a provider's group.
-pub(super) fn warnings(rules: &Rules, combine: bool, is_unseen: impl Fn(&str) -> bool) -> Vec<RuleWarning> {
+/// `is_unseen` says whether no token has shown a provider's group, and `is_gone` whether the license lacks a unit.
+pub(super) fn warnings(
+    rules: &Rules,
+    combine: bool,
+    is_unseen: impl Fn(&str) -> bool,
+    is_gone: impl Fn(&str) -> bool,
+) -> Vec<RuleWarning> {
+    let on_gone_units = (rules.rules.iter().zip(1..))
+        .filter(|(rule, _)| rule.counter != Counter::Seats && is_gone(rule.counter.name()))
+        .map(|(rule, position)| RuleWarning {
+            field: format!("rules[{}].unit", position - 1),
+            problem: format!(
+                "Rule {position} has no effect: the license has no unit `{}`",
+                rule.counter
+            ),
+        });
     let unseen =
         (rules.groups.iter().enumerate()).filter(|(_, group)| group.members.is_none() && is_unseen(&group.name));
     let unseen = unseen.map(|(place, group)| RuleWarning {
@@ -45,12 +59,62 @@ pub(super) fn warnings(rules: &Rules, combine: bool, is_unseen: impl Fn(&str) ->
             problem: format!("`{}` {problem}", subject.text()?),
         })
     };
-    of_rules
-        .chain(of_groups)
-        .filter_map(warning)
+    about_removed_users(rules)
+        .into_iter()
+        .chain(on_gone_units)
+        .chain(of_rules.chain(of_groups).filter_map(warning))
         .chain(unseen)
         .take(WARNINGS_MAX)
         .collect()
+}
+
+/// The rules that let removed users in, or reserve something for them alone.
+fn about_removed_users(rules: &Rules) -> Vec<RuleWarning> {
+    let members_of = |name: &str| {
+        let group = rules.groups.iter().find(|it| &*it.name == name);
+        group.and_then(|it| it.members.as_deref()).unwrap_or_default()
+    };
+    let (removed, group) = (
+        members_of(REMOVED_USERS),
+        Some(vec![Subject::Group(REMOVED_USERS.into())]),
+    );
+    let denies = |rule: &Rule| rule.effect == Effect::Deny && rule.counter == Counter::Seats && rule.subjects == group;
+    let denial = rules.rules.iter().position(denies);
+    let is_removed = |subject: &Subject| match subject {
+        Subject::Group(name) => {
+            let members = members_of(name);
+            !members.is_empty() && members.iter().all(|it| removed.contains(it))
+        }
+        other => removed.contains(other),
+    };
+    let may_be_removed = |subject: &Subject| match subject {
+        Subject::User(_) | Subject::SystemUser(_) => removed.iter().any(|it| subject.covers(it)),
+        _ => true,
+    };
+    let warning = |(place, rule): (usize, &Rule)| {
+        let subjects = rule.subjects.as_deref();
+        let problem = match rule.effect {
+            Effect::Allow
+                if rule.counter == Counter::Seats
+                    && denial.is_some_and(|denial| place < denial)
+                    && subjects.is_none_or(|all| all.iter().any(may_be_removed)) =>
+            {
+                format!("can let removed users in; move it behind the rule that denies `{REMOVED_USERS}`")
+            }
+            Effect::Reserve(count) if subjects.is_some_and(|all| all.iter().all(is_removed)) => {
+                format!(
+                    "reserves {count} {} for removed users; remove it to free them",
+                    rule.counter
+                )
+            }
+            _ => return None,
+        };
+        Some(RuleWarning {
+            field: format!("rules[{place}].match"),
+            problem: format!("Rule {} {problem}", place + 1),
+        })
+    };
+    rules.rules.iter().enumerate().filter_map(warning).collect()
 }
 
 fn problem(subject: &Subject, combine: bool) -> Option<&'static str> {

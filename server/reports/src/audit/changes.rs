@@ -68,7 +68,9 @@ pub(super) fn of_edit(command: &Command) -> Vec<Change> {
             | Command::ChangeUnits(_)
             | Command::SetProvider(_)
     );
-    if !is_edit {
+    // The record's reason describes those, with their counting.
+    let defines_units = matches!(command, Command::ChangeUnits(it) if matches!(it.change, UnitChange::Define(_)));
+    if !is_edit || defines_units {
         return Vec::new();
     }
     let change = |(field, after)| Change {

@@ -375,7 +375,7 @@ fn reason(command: &Command) -> Option<String> {
             activation, ends_at, ..
         } => Some(format!("{} until {}", activation.name(), Timestamp(*ends_at))),
         Command::SetRetention(set) => Some(kept(set)),
-        Command::ChangeUnits(change) => sharing::addition(&change.change),
+        Command::ChangeUnits(change) => sharing::changed_units(&change.change),
         Command::SetRules { rules, .. } => Some(format!(
             "the rules were replaced; the patience is {} s",
             rules.patience.secs_ceil()

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::sharing::{Counts, Departure, PutRules, Requester, RuleChanges, UnitChange};
+use licensing::sharing::{Counting, Counts, Departure, PutRules, Requester, Unit, UnitChange, listed};
 use licensing::time::Span;
 use serde::Serialize;
 use usher_api::http::time::Timestamp;
@@ -65,17 +65,12 @@ pub(super) const fn departure(cause: Departure) -> &'static str {
 
 /// How rules were changed, in words.
 pub(super) fn changed_rules(put: &PutRules) -> String {
-    let RuleChanges {
-        added,
-        changed,
-        removed,
-        groups,
-    } = put.changes;
+    let changes = put.changes;
     let counts = [
-        (added, "rule", "added"),
-        (changed, "rule", "changed"),
-        (removed, "rule", "removed"),
-        (groups, "group", "changed"),
+        (changes.added, "rule", "added"),
+        (changes.changed, "rule", "changed"),
+        (changes.removed, "rule", "removed"),
+        (changes.groups, "group", "new, gone or with other members"),
     ];
     let said = |(count, noun, verb): (u32, &str, &str)| match count {
         0 => None,
@@ -99,10 +94,19 @@ pub(super) fn changed_rules(put: &PutRules) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
 }
 
-/// The start or the end of an addition, in words.
-pub(super) fn addition(change: &UnitChange) -> Option<String> {
+/// A change of units that sets no single field, in words.
+pub(super) fn changed_units(change: &UnitChange) -> Option<String> {
+    let defined = |(name, unit): (&Arc<str>, &Option<Unit>)| match unit.map(|it| (it.amount, it.counting)) {
+        None => format!("{name} removed"),
+        Some((amount, Counting::Sum)) => format!("{name}={amount}"),
+        Some((amount, Counting::Largest)) => format!("{name}={amount}:largest"),
+    };
     match change {
-        UnitChange::Own(_) | UnitChange::Define(_) => None,
+        UnitChange::Own(_) => None,
+        UnitChange::Define(units) => {
+            let texts: Vec<_> = units.iter().map(defined).collect();
+            Some(format!("own units: {}", listed(texts.iter().map(String::as_str))))
+        }
         UnitChange::Add { unit, count, until } => Some(format!("{count} more {unit} until {}", Timestamp(*until))),
         UnitChange::EndAddition(no) => Some(format!("addition {} was ended", no.get())),
     }

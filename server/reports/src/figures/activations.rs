@@ -15,6 +15,7 @@ use usher_licenses::licenses::view::named;
 use usher_node::documents;
 use utoipa::ToSchema;
 
+use super::body::SitePurchases;
 use super::body::date;
 use super::query::PeriodQuery;
 use super::report::{Report, Table};
@@ -35,6 +36,8 @@ pub(crate) struct ActivationsByDay {
     /// `true` if the license is granted to a site. Days that it has not reported are left out. Missing otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
     at_site: Option<bool>,
+    #[serde(flatten)]
+    purchases: SitePurchases,
     /// The days in UTC, in order.
     days: Vec<ActivationDay>,
 }
@@ -129,6 +132,7 @@ pub(super) async fn get_activations_by_day(
         converted: is_trial.then(|| conversions().filter(is_counted).count()),
         license: Id(license),
         at_site: is_at_site.then_some(true),
+        purchases: api.cluster().ledger(|ledger| SitePurchases::of(ledger, license)),
         kept_from: since(kept_from),
         days,
     };

@@ -74,12 +74,8 @@ async fn about(api: &ReportsApi, license: LicenseId, history: &History) -> About
     let hours = Hour::of(history.period.from)..Hour::new(last.get() + 1);
     let counted = api.tally().refusals(api.cluster(), license, hours).await;
     let counted = counted.iter().map(|(.., calls)| calls).sum();
-    AboutFigure::of(
-        license,
-        history,
-        counted,
-        api.cluster().ledger(|ledger| ledger.is_at_site(license)),
-    )
+    api.cluster()
+        .ledger(|ledger| AboutFigure::of(ledger, license, history, counted))
 }
 
 /// Show the exact peak of each hour, with the capacity and the refusals.

@@ -20,6 +20,7 @@ use crate::history::license_history::with_sites;
 use crate::history::sharing;
 use crate::sites::days;
 use crate::sites::known::Needs;
+use crate::sites::purchases::Others;
 use crate::state::ReportsApi;
 
 /// Like [`super::figure`], with the records of units and of the queue.
@@ -63,7 +64,12 @@ pub(super) async fn get_unit_usage(
     } else {
         ahead
     };
-    let make = move |history: &History, sharing: &Sharing| units(history, sharing, ahead);
+    let others = api.cluster().ledger(|ledger| Others::of(ledger, license));
+    let make = move |history: &History, sharing: &Sharing| {
+        let mut found = units(history, sharing, ahead);
+        others.add_units(&mut found, history.period.to);
+        found
+    };
     let (about, mut found) = figure(&api, &caller, &text, (query.from, query.to), &[], make).await?;
     days::add_to(&mut found, api.cluster(), about.license.0);
     Ok(Report::of(query.format, UnitUsage::of(about, &found)))

@@ -29,6 +29,7 @@ use super::scan::{decode, scan};
 use super::sharing::visit_grants;
 use crate::sites::hours;
 use crate::sites::known::{self, Needs};
+use crate::sites::purchases::Others;
 use crate::state::ReportsApi;
 
 /// The maximum period of a call.
@@ -79,6 +80,10 @@ pub(crate) async fn with_sites(
     };
     if let Some(reported) = api.cluster().ledger(reported) {
         known::limit(Arc::make_mut(&mut history), &reported);
+        let others = api.cluster().ledger(|ledger| Others::of(ledger, license));
+        if others.included().next().is_some() {
+            others.add_seats(Arc::make_mut(&mut history));
+        }
     }
     if !at_site.is_empty() {
         hours::add_to(Arc::make_mut(&mut history), &at_site);

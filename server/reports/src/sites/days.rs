@@ -38,7 +38,7 @@ fn day_id(license: LicenseId, day: u32) -> DocumentId {
     id_of(&[&license.to_string(), &(day % DAYS_KEPT).to_string()])
 }
 
-/// The days of a report that have any usage.
+/// The days of a report that have any usage, as far as a period touches them.
 pub(super) fn by_day(used: &UsedDays, period: Period) -> Vec<Day> {
     let mut days = BTreeMap::<u32, Day>::new();
     for (name, it) in used
@@ -63,7 +63,10 @@ pub(super) fn by_day(used: &UsedDays, period: Period) -> Vec<Day> {
             ..used
         }
     };
-    days.into_iter().map(numbered).collect()
+    days.into_iter()
+        .map(numbered)
+        .filter(|day| day.covered_ms > 0)
+        .collect()
 }
 
 impl Day {

@@ -29,22 +29,26 @@ pub(super) struct Total {
 }
 
 impl Total {
-    /// Adds a pool with floating seats.
-    pub(super) fn add(&mut self, pool: &History) {
-        let mut before = 0;
-        for step in pool.steps() {
-            self.change(step.at, i64::from(step.in_use) - before);
-            before = i64::from(step.in_use);
+    /// Adds a pool. `activated` has the changes of its activations: the pool may have had either kind of seat.
+    pub(super) fn add(&mut self, pool: &History, activated: &[(At, i64)]) {
+        let mut in_use = 0;
+        let mut counts = [0, 0];
+        let of_sessions = pool
+            .steps()
+            .into_iter()
+            .map(|step| (step.at, 0, i64::from(step.in_use)));
+        let of_activations = activated.iter().scan(0, |count, (at, change)| {
+            *count += change;
+            Some((*at, 1, *count))
+        });
+        let mut steps: Vec<_> = of_sessions.chain(of_activations).collect();
+        steps.sort_by_key(|(at, ..)| *at);
+        for (at, kind, count) in steps {
+            counts[kind] = count;
+            // A computer with a session has an activation too.
+            let now = counts[0].max(counts[1]);
+            self.changes.push((at, now - std::mem::replace(&mut in_use, now)));
         }
-        self.add_counts(pool);
-    }
-
-    pub(super) fn change(&mut self, at: At, seats: i64) {
-        self.changes.push((at, seats));
-    }
-
-    /// Adds only the sessions and refusals of a pool.
-    pub(super) fn add_counts(&mut self, pool: &History) {
         for event in &pool.events {
             let hour = Hour::of(event.at).get();
             match event.what {
@@ -207,7 +211,10 @@ mod tests {
         let (no, holder, mut total) = (SessionNo::new(1), HolderKey::from_bytes([1; 16]), Total::default());
         for (from, to) in [(20, 200), (10, 20), (70, 80)] {
             let events = [(from, What::Granted(no, holder)), (to, What::Ended(no))];
-            total.add(&history(events.map(|(at, what)| Event { at: minute(at), what }).into()));
+            total.add(
+                &history(events.map(|(at, what)| Event { at: minute(at), what }).into()),
+                &[],
+            );
         }
         let mut vendor = history(Vec::new());
         add_to(&mut vendor, &total.hours(minute(300)));

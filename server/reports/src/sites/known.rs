@@ -1,5 +1,7 @@
 //! The periods for which a site has reported. A figure of its license covers only those, so that the rest is not shown as 0.
 
+use std::collections::BTreeMap;
+
 use licensing::document::Collection;
 use licensing::id::{DocumentId, LicenseId};
 use licensing::ledger::Ledger;
@@ -10,6 +12,7 @@ use usher_analytics::history::{History, Period, What};
 use usher_node::documents::{self, Document, Transaction};
 
 use super::hours::start_of;
+use super::mark::active_beside;
 
 /// The oldest of more periods is forgotten.
 const PERIODS_MAX: usize = 256;
@@ -28,8 +31,14 @@ pub(crate) enum Needs {
 /// Each list is in order, and its periods do not touch.
 #[derive(Default, Serialize, Deserialize)]
 struct Reported {
+    /// The cluster id of the site that has reported last.
+    #[serde(default)]
+    site: String,
     seats: Vec<(At, At)>,
     days: Vec<(At, At)>,
+    /// The other licenses that were active at an import, with the end of the latest such report.
+    #[serde(default)]
+    together: Vec<(LicenseId, At)>,
 }
 
 impl Document for Reported {
@@ -40,16 +49,41 @@ const fn id_of(license: LicenseId) -> DocumentId {
     DocumentId::from_bytes(*license.as_bytes())
 }
 
-pub(super) fn import(ledger: &Ledger, license: LicenseId, period: Period, has_days: bool) -> Transaction {
+pub(super) fn import(
+    ledger: &Ledger,
+    (site, license): (&str, LicenseId),
+    period: Period,
+    has_days: bool,
+) -> Transaction {
     let stored = documents::get::<Reported>(ledger, id_of(license));
     let (revision, reported) = stored.map(|stored| (stored.revision, stored.value)).unzip();
     let (mut reported, mut transaction) = (reported.unwrap_or_default(), Transaction::default());
+    site.clone_into(&mut reported.site);
+    let mut together = BTreeMap::from_iter(reported.together);
+    for other in active_beside(ledger, license) {
+        let until = together.entry(other).or_default();
+        *until = period.to.max(*until);
+    }
+    reported.together = together.into_iter().collect();
     add(&mut reported.seats, period);
     if has_days {
         add(&mut reported.days, period);
     }
     transaction.put(id_of(license), revision, &reported);
     transaction
+}
+
+/// The periods that a site has reported under a license, in order.
+pub(super) fn of_site(ledger: &Ledger, site: &str, license: LicenseId) -> Vec<(At, At)> {
+    let reported = documents::get::<Reported>(ledger, id_of(license)).filter(|it| it.value.site == site);
+    reported.map(|it| it.value.seats).unwrap_or_default()
+}
+
+/// The licenses that reports under this one have included, and until when.
+pub(super) fn together(ledger: &Ledger, license: LicenseId) -> Vec<(LicenseId, At)> {
+    documents::get::<Reported>(ledger, id_of(license))
+        .map(|it| it.value.together)
+        .unwrap_or_default()
 }
 
 fn add(periods: &mut Vec<(At, At)>, Period { from, to }: Period) {
@@ -66,7 +100,7 @@ fn add(periods: &mut Vec<(At, At)>, Period { from, to }: Period) {
 /// The reported periods of a license, in order. Of imports by earlier releases, only the `hours` with usage are known.
 pub(crate) fn periods(ledger: &Ledger, license: LicenseId, needs: Needs, hours: &[UsedHour]) -> Vec<(At, At)> {
     let reported = documents::get::<Reported>(ledger, id_of(license)).map(|stored| stored.value);
-    let Reported { mut seats, days } = reported.unwrap_or_default();
+    let Reported { mut seats, days, .. } = reported.unwrap_or_default();
     if needs == Needs::Days {
         return days;
     }

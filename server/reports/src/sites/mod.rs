@@ -6,11 +6,13 @@
 pub(crate) mod days;
 pub mod hours;
 pub(crate) mod known;
+pub mod mark;
+pub(crate) mod purchases;
 pub mod report;
 
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use licensing::time::{At, Hour, Span};
 use licensing::version::Feature;
 use trust::{LicenseUsage, UsedHour};
 use usher_analytics::history::Period;
@@ -18,28 +20,57 @@ use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_node::documents::Transaction;
 
-/// Stores what a report says about a license. Reports may overlap, and be imported in any order.
-pub async fn import(api: &Api, license: LicenseId, usage: &LicenseUsage, (from, to): (At, At)) -> Result<(), ApiError> {
+/// Stores what a site's report says about a license. Reports may overlap, and be imported in any order.
+///
+/// The site reports a whole plan under its present license. The days that it has reported under another one stay there.
+pub async fn import(
+    api: &Api,
+    (site, license): (&str, LicenseId),
+    usage: &LicenseUsage,
+    (from, to): (At, At),
+) -> Result<(), ApiError> {
+    // The report's end was rounded down to a second.
+    let to = to.after(Span::from_secs(1));
+    let divide = |ledger: &Ledger| purchases::divide(ledger, site, license, Period { from, to });
+    for (license, part) in api.cluster().ledger(divide) {
+        import_part(api, (site, license), usage, part).await?;
+    }
+    Ok(())
+}
+
+async fn import_part(
+    api: &Api,
+    (site, license): (&str, LicenseId),
+    usage: &LicenseUsage,
+    part: Period,
+) -> Result<(), ApiError> {
     let cluster = api.cluster();
     let commit = async |transaction: Transaction| transaction.commit(cluster, &*api.config().seams.entropy).await;
+    let hours = Hour::of(part.from).get()..=Hour::of(At::from_ms(part.to.ms() - 1)).get();
+    let used: Vec<_> = usage
+        .hours
+        .iter()
+        .filter(|it| hours.contains(&it.hour))
+        .copied()
+        .collect();
     let block = |used: &UsedHour| used.hour / hours::BLOCK_HOURS;
-    let blocks: Vec<_> = usage.hours.chunk_by(|one, next| block(one) == block(next)).collect();
+    let blocks: Vec<_> = used.chunk_by(|one, next| block(one) == block(next)).collect();
     for used in blocks {
         commit(cluster.ledger(|ledger| hours::import(ledger, license, block(&used[0]), used))).await?;
     }
     if !cluster.ledger(|ledger| ledger.supports(Feature::WholeGrants)) {
         return Ok(());
     }
-    // The report's end was rounded down to a second.
     let created_at = |ledger: &Ledger| ledger.license(license).map(|license| license.created_at);
-    let (from, to) = (
-        from.max(cluster.ledger(created_at).unwrap_or(from)),
-        to.after(Span::from_secs(1)),
-    );
-    let period = Period { from: from.min(to), to };
+    let from = part.from.max(cluster.ledger(created_at).unwrap_or(part.from));
+    let period = Period {
+        from: from.min(part.to),
+        ..part
+    };
     let reported = usage.days.as_ref().map(|days| days::by_day(days, period));
     for day in reported.into_iter().flatten() {
         commit(cluster.ledger(|ledger| day.import(ledger, license))).await?;
     }
-    Ok(commit(cluster.ledger(|ledger| known::import(ledger, license, period, usage.days.is_some()))).await?)
+    let known = |ledger: &Ledger| known::import(ledger, (site, license), period, usage.days.is_some());
+    Ok(commit(cluster.ledger(known)).await?)
 }

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
 use licensing::time::At;
 use trust::{ActivationDay, UnitDay, UsedDays, UsedHour};
 use usher_analytics::DAY_MS;
 use usher_analytics::history::History;
 use usher_analytics::shared::Sharing;
 use usher_analytics::shared::units::{changes, units};
+use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
 
 use super::hours::{Total, levels};
@@ -42,26 +42,16 @@ pub async fn usage_of_pools(
     let (mut totals, last) = (Totals::default(), At::from_ms(to.ms() - 1));
     for &pool in pools {
         let turn = api.read_turn(None).await?;
-        let kind = |ledger: &Ledger| {
-            (
-                ledger.activation_terms_of(pool).is_some(),
-                ledger.unit_terms_of(pool).is_some(),
-            )
-        };
-        let (has_activations, has_units) = api.cluster().ledger(kind);
+        let has_units = api.cluster().ledger(|ledger| ledger.unit_terms_of(pool).is_some());
         let history = with_sites(api, pool, (Some(from), Some(to)), Needs::Seats).await?;
-        let mut shared = None;
-        if has_activations {
-            totals.add_activations(api, pool, (from, last)).await?;
-        } else if has_units {
-            shared = Some(sharing::read(api, pool, &history, history.period.to != to, &[]).await?);
-        }
+        let activated = totals.add_activations(api, pool, (from, last)).await?;
+        // A pool without units may have had some. Too many records for finding that out must not stop the report.
+        let shared = match sharing::read(api, pool, &history, history.period.to != to, &[]).await {
+            Err(error) if !has_units && error.code() == Code::InvalidRequest => None,
+            read => Some(read?),
+        };
         let added = tokio::task::spawn_blocking(move || {
-            if has_activations {
-                totals.seats.add_counts(&history);
-            } else {
-                totals.seats.add(&history);
-            }
+            totals.seats.add(&history, &activated);
             if let Some(shared) = &shared {
                 totals.add_units(&history, shared);
             }
@@ -96,21 +86,25 @@ impl Totals {
         }
     }
 
+    /// Returns the changes of their number, in order.
     async fn add_activations(
         &mut self,
         api: &ReportsApi,
         pool: LicenseId,
         (from, last): (At, At),
-    ) -> Result<(), ApiError> {
+    ) -> Result<Vec<(At, i64)>, ApiError> {
+        let mut changes = vec![(from, 0)];
         let note = |at: At, is_new| {
-            if at <= last {
-                self.seats.change(at.max(from), if is_new { 1 } else { -1 });
+            let change = if is_new { 1 } else { -1 };
+            if at <= from {
+                changes[0].1 += change;
+            } else if at <= last {
+                changes.push((at, change));
             }
         };
         let days = activations::days(api, pool, (from, last), note).await?;
         if let Some(first) = days.first() {
-            let before = i64::from(first.in_use) + i64::from(first.deactivated) - i64::from(first.activated);
-            self.seats.change(from, before);
+            changes[0].1 += i64::from(first.in_use) + i64::from(first.deactivated) - i64::from(first.activated);
         }
         for it in days
             .into_iter()
@@ -124,7 +118,7 @@ impl Totals {
                 in_use: sum.in_use + it.in_use,
             };
         }
-        Ok(())
+        Ok(changes)
     }
 }
 

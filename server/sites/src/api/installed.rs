@@ -42,8 +42,15 @@ pub(crate) struct InstalledGrant {
 
 fn shown(api: &Api) -> Answer<InstalledGrant> {
     api.follow_grant();
+    let (mut grant, now) = (
+        request::installed(api.cluster()),
+        seconds(api.cluster().ledger(Ledger::at)),
+    );
+    for license in grant.iter_mut().flat_map(|grant| &mut grant.licenses) {
+        license.additions.retain(|it| it.expires_at > now);
+    }
     Answer(InstalledGrant {
-        grant: request::installed(api.cluster()).as_ref().map(SiteGrant::of),
+        grant: grant.as_ref().map(SiteGrant::of),
         pools: api.cluster().ledger(pools),
         warning: api.cluster().ledger(expiry::warning),
         notices: api.cluster().ledger(spare_seats::notices),

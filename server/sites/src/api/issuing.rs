@@ -18,6 +18,7 @@ use usher_api::http::resource::given;
 use usher_api::http::time::{Timestamp, end};
 use usher_node::documents::{self, Transaction};
 use usher_node::signer::seconds;
+use usher_reports::sites::mark::{AtSite, mark, mark_id};
 use usher_reports::state::ReportsApi;
 use utoipa::ToSchema;
 
@@ -25,7 +26,7 @@ use super::file::{SiteFile, impossible, invalid};
 use super::list::{Known, Site};
 use crate::issue::{Contents, DEFAULT_LIFE, Issuer};
 use crate::lineage::{Divergence, Request};
-use crate::record::{AtSite, Refused, SiteRecord, mark, mark_id, site_id};
+use crate::record::{Refused, SiteRecord, site_id};
 use crate::terms::{self, active};
 
 const NOT_FOR_SITES: &str = "this cluster's certificate does not allow it to issue grants; create one with `usher key \

@@ -15,12 +15,13 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::time::Timestamp;
 use usher_node::documents::{self, Document, Stored, Transaction};
+use usher_reports::sites::mark::mark;
 use usher_reports::state::ReportsApi;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::lineage::Divergence;
 use crate::notices;
-use crate::record::{Refused, SiteRecord, mark, site_id};
+use crate::record::{Refused, SiteRecord, site_id};
 use crate::view::{SiteGrant, UsageSummary};
 
 /// A customer's cluster that got a grant from this one.

@@ -159,7 +159,7 @@ pub(super) async fn import_site_usage(
     let mut known = check_report(&api, key, &claims).map_err(invalid)?;
     for license in &claims.licenses {
         let id = license.id.as_str().parse::<LicenseId>().map_err(invalid)?;
-        sites::import(&api, id, license, (point(claims.from), point(claims.to))).await?;
+        sites::import(&api, (site, id), license, (point(claims.from), point(claims.to))).await?;
     }
     let totals = UsageSummary::of(&claims);
     known.stored.value.usage = Some(totals.clone().without_units());

@@ -30,7 +30,9 @@ impl Kind {
     fn subjects(self, text: &str) -> Result<Vec<Subject>, String> {
         let with = match (self, address_range(text)) {
             (Self::Host | Self::Address, Some(network)) => return Ok(vec![Subject::Network(network)]),
-            (Self::Address, None) => return Err("an address must have its * at the end, as in 10.9.*.*".to_owned()),
+            (Self::Address, None) => {
+                return Err("expected an address, or one that ends with *, as in 10.9.*.*".to_owned());
+            }
             _ if text.contains(['?', '[']) || text.matches('*').count() > 1 => {
                 return Err("a name in a rule can have one * and no other wildcard".to_owned());
             }

@@ -12,6 +12,7 @@ mod waiting;
 mod what_if;
 
 use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
 use licensing::time::At;
 use serde::Serialize;
 use usher_analytics::DAY_MS;
@@ -19,6 +20,8 @@ use usher_analytics::history::History;
 use usher_api::http::id::{self, Id};
 use usher_api::http::time::Timestamp;
 use utoipa::ToSchema;
+
+use crate::sites::purchases::Others;
 
 pub(super) use chargeback::{Chargeback, ChargebackBy};
 pub(super) use curve::Curve;
@@ -32,13 +35,15 @@ pub(super) use waiting::WaitingTimes;
 pub(super) use what_if::{HoldIs, WhatIf};
 
 /// The fields that all figures have.
-#[derive(Debug, Clone, Copy, Serialize, ToSchema)]
+#[derive(Debug, Clone, Serialize, ToSchema)]
 pub(crate) struct AboutFigure {
     pub(super) license: id::LicenseId,
     /// `true` if the license is granted to a site. The period is then limited to what the site has reported, and is empty
     /// without a report. Waits, names and the effect of more seats are never reported. Missing otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
     at_site: Option<bool>,
+    #[serde(flatten)]
+    purchases: SitePurchases,
     /// The start of the period. It is not before the start of the license or of the retained history.
     from: Timestamp,
     /// The end of the period, exclusive.
@@ -55,6 +60,28 @@ pub(crate) struct AboutFigure {
     refusals_counted: u64,
 }
 
+/// Licenses of one plan add up at their site, which reports their usage under one of them.
+#[derive(Debug, Clone, Default, Serialize, ToSchema)]
+pub(crate) struct SitePurchases {
+    /// The other license that has the site's newest report. Missing if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reported_under: Option<id::LicenseId>,
+    /// The other licenses whose use these figures include. Their present amounts are added. Missing if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    together_with: Vec<id::LicenseId>,
+}
+
+impl SitePurchases {
+    pub(super) fn of(ledger: &Ledger, license: LicenseId) -> Self {
+        let others = Others::of(ledger, license);
+        Self {
+            reported_under: others.reported_under.map(Id),
+            together_with: others.included().map(Id).collect(),
+        }
+    }
+}
+
 impl AboutFigure {
     /// The columns for tables.
     pub(super) const COLUMNS: [&str; 3] = ["from", "to", "complete"];
@@ -64,9 +91,10 @@ impl AboutFigure {
         [self.from.to_string(), self.to.to_string(), self.complete.to_string()]
     }
 
-    pub(super) fn of(license: LicenseId, history: &History, refusals_counted: u64, is_at_site: bool) -> Self {
+    pub(super) fn of(ledger: &Ledger, license: LicenseId, history: &History, refusals_counted: u64) -> Self {
         Self {
-            at_site: is_at_site.then_some(true),
+            at_site: ledger.is_at_site(license).then_some(true),
+            purchases: SitePurchases::of(ledger, license),
             refusals_counted,
             license: Id(license),
             from: Timestamp(history.period.from),

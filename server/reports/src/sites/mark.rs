@@ -1,0 +1,50 @@
+//! The document that marks a license as granted to a site. The ledger looks only at whether it exists.
+
+use licensing::catalogue::{License, LicenseStatus};
+use licensing::document::Collection;
+use licensing::id::{DocumentId, LicenseId};
+use licensing::ledger::Ledger;
+use licensing::site::AT_SITE;
+use serde::{Deserialize, Serialize};
+use usher_node::documents::{self, Document, Stored};
+
+/// It is stored under the license's id.
+#[derive(Serialize, Deserialize)]
+pub struct AtSite {
+    /// The site's cluster id.
+    pub site: String,
+}
+
+impl Document for AtSite {
+    const COLLECTION: Collection = AT_SITE;
+}
+
+pub const fn mark_id(license: LicenseId) -> DocumentId {
+    DocumentId::from_bytes(*license.as_bytes())
+}
+
+pub fn mark(ledger: &Ledger, license: LicenseId) -> Option<Stored<AtSite>> {
+    documents::get(ledger, mark_id(license))
+}
+
+pub(super) fn site_of(ledger: &Ledger, license: LicenseId) -> Option<String> {
+    Some(mark(ledger, license)?.value.site)
+}
+
+/// The customer's other licenses of the same plan.
+pub(super) fn alike(ledger: &Ledger, id: LicenseId) -> impl Iterator<Item = &License> {
+    let of_customer = move |own: &License| {
+        let plan = own.plan;
+        ledger
+            .licenses_of(own.customer)
+            .filter(move |it| it.plan == plan && it.id != id)
+    };
+    ledger.license(id).into_iter().flat_map(of_customer)
+}
+
+/// Those of them that are active and at the same site.
+pub(super) fn active_beside(ledger: &Ledger, id: LicenseId) -> impl Iterator<Item = LicenseId> {
+    let site = site_of(ledger, id);
+    let is_beside = move |it: &&License| it.status == LicenseStatus::Active && site_of(ledger, it.id) == site;
+    alike(ledger, id).filter(is_beside).map(|it| it.id)
+}

@@ -1,0 +1,154 @@
+//! Licenses of one plan add up at their site, which reports their usage under one of them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use licensing::catalogue::License;
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::sharing::Counter;
+use licensing::time::{At, Span};
+use usher_analytics::DAY_MS;
+use usher_analytics::history::{Event, History, Period, What};
+use usher_analytics::shared::units::UnitDay;
+use usher_api::counting::UNLIMITED;
+
+use super::known;
+use super::mark::{alike, site_of};
+
+/// What a license shares its reported usage with.
+#[derive(Default)]
+pub(crate) struct Others {
+    /// The license that has the newest report, if that is another one.
+    pub(crate) reported_under: Option<LicenseId>,
+    /// The licenses whose usage its own reports include.
+    included: Vec<Purchase>,
+}
+
+struct Purchase {
+    id: LicenseId,
+    from: At,
+    until: At,
+    /// As they are now.
+    amounts: BTreeMap<Counter, u32>,
+}
+
+impl Purchase {
+    fn amount(&self, counter: &Counter, at: At) -> u32 {
+        let counts = (self.from..self.until).contains(&at);
+        self.amounts.get(counter).copied().filter(|_| counts).unwrap_or(0)
+    }
+}
+
+/// Divides the period of a report on `license` among the licenses of its plan, by days in UTC.
+///
+/// A day stays with the license under which it was first reported. One before `license` existed goes to one that did.
+pub(super) fn divide(ledger: &Ledger, site: &str, license: LicenseId, period: Period) -> Vec<(LicenseId, Period)> {
+    let is_here = |it: &&License| site_of(ledger, it.id).is_some_and(|own| own == site);
+    let candidates = ledger.license(license).into_iter().chain(alike(ledger, license));
+    let candidates: Vec<_> = candidates.map(|it| (it, known::of_site(ledger, site, it.id))).collect();
+    let owner = |from: At, to: At| {
+        // A report that ends at midnight is stored with the next second.
+        let covers = |it: &(At, At)| it.0 < to && from.after(Span::from_secs(1)) < it.1;
+        let reported = candidates.iter().find(|(_, periods)| periods.iter().any(covers));
+        let existing = || candidates.iter().find(|(it, _)| it.created_at < to && is_here(it));
+        reported.or_else(existing).map_or(license, |(it, _)| it.id)
+    };
+    let mut parts: Vec<(LicenseId, Period)> = Vec::new();
+    for day in period.from.ms() / DAY_MS..period.to.ms().div_ceil(DAY_MS) {
+        let [from, to] = [day, day + 1].map(|day| At::from_ms(day * DAY_MS));
+        let (id, from, to) = (owner(from, to), from.max(period.from), to.min(period.to));
+        match parts.last_mut() {
+            Some((last, part)) if *last == id => part.to = to,
+            _ => parts.push((id, Period { from, to })),
+        }
+    }
+    parts
+}
+
+impl Others {
+    pub(crate) fn of(ledger: &Ledger, license: LicenseId) -> Self {
+        let Some(site) = site_of(ledger, license) else {
+            return Self::default();
+        };
+        let end = |id| known::of_site(ledger, &site, id).last().map(|period| period.1);
+        let newest = alike(ledger, license).map(|it| it.id).max_by_key(|id| end(*id));
+        let purchase = |(id, until): (LicenseId, At)| {
+            let other = ledger.license(id)?;
+            Some(Purchase {
+                id,
+                from: other.starts_at.max(other.created_at),
+                until: other.expires_at.map_or(until, |end| end.min(until)),
+                amounts: ledger.amounts(id).collect(),
+            })
+        };
+        Self {
+            reported_under: newest.filter(|id| end(*id) > end(license)),
+            included: known::together(ledger, license)
+                .into_iter()
+                .filter_map(purchase)
+                .collect(),
+        }
+    }
+
+    pub(crate) fn included(&self) -> impl Iterator<Item = LicenseId> {
+        self.included.iter().map(|it| it.id)
+    }
+
+    fn amount(&self, counter: &Counter, at: At) -> u32 {
+        let amounts = self.included.iter().map(|it| it.amount(counter, at));
+        amounts.fold(0, u32::saturating_add)
+    }
+
+    /// Adds their seats to the limit.
+    pub(crate) fn add_seats(&self, history: &mut History) {
+        let period = history.period;
+        let mut own = BTreeMap::from([(period.from, history.limit)]);
+        let own_limit = |event: &Event| match event.what {
+            What::Limit(limit) => Some((event.at, limit)),
+            _ => None,
+        };
+        own.extend(history.events.iter().filter_map(own_limit));
+        history.events.retain(|event| own_limit(event).is_none());
+        let limit = |at: At| {
+            let own = own.range(..=at).next_back().map_or(0, |(_, limit)| *limit);
+            own.saturating_add(self.amount(&Counter::Seats, at))
+                .min(UNLIMITED.max(own))
+        };
+        let dates = self.included.iter().flat_map(|it| [it.from, it.until]);
+        let changes = dates
+            .chain(own.keys().copied())
+            .filter(|at| period.from < *at && *at < period.to);
+        history.events.extend(changes.map(|at| Event {
+            at,
+            what: What::Limit(limit(at)),
+        }));
+        history.events.sort_by_key(|event| event.at);
+        history.limit = limit(period.from);
+    }
+
+    /// Adds their units to the amounts of each day. `end` is that of the period.
+    pub(crate) fn add_units(&self, units: &mut BTreeMap<Arc<str>, Vec<UnitDay>>, end: At) {
+        let unused = |day: &UnitDay| UnitDay {
+            day: day.day,
+            ms: day.ms,
+            ..UnitDay::default()
+        };
+        let days: Vec<_> = units.values().next().into_iter().flatten().map(unused).collect();
+        for counter in self.included.iter().flat_map(|it| it.amounts.keys()) {
+            if let Counter::Unit(name) = counter {
+                units.entry(Arc::clone(name)).or_insert_with(|| days.clone());
+            }
+        }
+        for (name, days) in units.iter_mut() {
+            let counter = Counter::Unit(Arc::clone(name));
+            for day in days {
+                let last = ((day.day + 1) * DAY_MS).min(end.ms()).saturating_sub(1);
+                let more = self.amount(&counter, At::from_ms(last));
+                if more > 0 {
+                    day.amount = Some(day.amount.unwrap_or(0).saturating_add(more));
+                }
+            }
+        }
+    }
+}
