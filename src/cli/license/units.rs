@@ -239,7 +239,7 @@ async fn remark_on_removed(client: &Client, which: &Which, before: &Value, after
         ));
     }
     let rules = client.call(Call::get(&which.path("rules"))).await?;
-    for warning in items(&rules, "warnings").filter(|it| text(it, "/field").ends_with(".unit")) {
+    for warning in items(&rules, "warnings").filter(|it| text(it, "/field").ends_with("].unit")) {
         remark(&(text(warning, "/problem") + "."));
     }
     Ok(())

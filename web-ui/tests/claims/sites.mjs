@@ -185,7 +185,7 @@ test('a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_after_
   await atVendor.getByText('No sites yet').waitFor();
 });
 
-test('a_vendor_sees_each_setting_that_a_grant_lacks', async ({ another, after }) => {
+test('a_vendor_sees_each_license_that_differs_from_its_grant', async ({ another, after }) => {
   const { vendor, site } = await clusters(after);
   vendor.run('plan create cad solo --name Solo --seats 1');
   vendor.run('plan create cad team --name Team --seats 5');
@@ -197,7 +197,7 @@ test('a_vendor_sees_each_setting_that_a_grant_lacks', async ({ another, after })
   const page = await another({ viewport: { width: 390, height: 800 } });
   await signIn(page, vendor.url, vendor.env.USHER_TOKEN, '/sites');
   await shows(page, 'The grant of Acme differs', 'notices');
-  assert.equal(await page.getByRole('listitem').filter({ hasText: 'lacks the offline start' }).count(), 2);
+  assert.equal(await page.getByRole('listitem').filter({ hasText: 'differs from the last grant' }).count(), 2);
   const [first, second] = await Promise.all(
     [/CAD Solo/, /CAD Team/].map((name) => page.getByRole('link', { name }).boundingBox()),
   );

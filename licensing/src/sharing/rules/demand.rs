@@ -79,7 +79,7 @@ fn charges(units: Option<&UnitTerms>, named: Option<&Counts>) -> Result<Vec<Char
     let cost = terms.cost(named).map_err(|name| {
         let problem = format!(
             "the license has no unit or counted feature `{name}`; it has {}",
-            listed_near(&name, terms.names())
+            listed_near(name, terms.names())
         );
         invalid("use", problem)
     })?;
