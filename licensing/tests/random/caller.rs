@@ -5,7 +5,7 @@ use std::sync::Arc;
 use licensing::actor::Actor;
 use licensing::catalogue::{UpdateLicense, UpdatePlan};
 use licensing::command::{Command, Proposal, Request};
-use licensing::id::{FingerprintHash, HolderKey, RequestId, SessionHash, SessionNo};
+use licensing::id::{ApiTokenId, FingerprintHash, HolderKey, RequestId, SessionHash, SessionNo};
 use licensing::ledger::Ledger;
 use licensing::outcome::{Applied, Outcome};
 use licensing::people::User;
@@ -85,8 +85,9 @@ impl Caller {
     }
 
     fn proposal(&mut self, event: Event, mark: Option<u8>, ledger: &Ledger) -> Proposal {
+        let admin = Actor::Token(ApiTokenId::from_bytes(Default::default()));
         let operator = |command| match command {
-            Command::LeaveQueue { ticket } if ticket.get() % 4 > 0 => proposal(crate::world::ADMIN, command),
+            Command::LeaveQueue { ticket } if ticket.get() % 4 > 0 => proposal(admin, command),
             _ => proposal(Actor::System, command),
         };
         match event {
