@@ -87,7 +87,8 @@ def test_an_administrator_removes_a_user_and_ends_what_a_job_has_left(world: Wor
 
     def start(user: str, instance: str) -> str:
         body = {"license_key": pool["license_key"], "hardware_id": "shared-host", "client": {"instance": instance}}
-        post = f"-H 'Usher-Protocol: 2' -H 'Usher-User: {user}' -H 'Content-Type: application/json' -d '{json.dumps(body)}'"
+        headers = f"-H 'Usher-Protocol: 2' -H 'Usher-User: {user}' -H 'Content-Type: application/json'"
+        post = f"{headers} -d '{json.dumps(body)}'"
         return site.run(f'curl -sS --cacert "$USHER_CACERT" {post} {site.url()}/api/v1/licenses/acquire')
 
     def users() -> list[str]:
