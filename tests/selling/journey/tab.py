@@ -87,6 +87,8 @@ class Tab:
 
     def inspect(self, name: str, axe: bool = True) -> None:
         """Checks accessibility, width, and words that buyers do not know. With PICTURES=folder, saves a screenshot."""
+        # Before the first drawing, nothing is marked as loading either.
+        expect(self.page.locator("h1").first).to_be_attached()
         expect(self.page.locator('[aria-label="Loading"], .account-place')).to_have_count(0)
         if axe:
             if not self.page.evaluate("'axe' in window"):
