@@ -5,44 +5,38 @@
 //! is purged only up to a snapshot, and a snapshot is built from a durable checkpoint, so everything that a restart
 //! needs is still there.
 
+mod checkpoints;
+mod state;
+
 use std::io;
 use std::panic::Location;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use futures::{Stream, TryStreamExt};
-use licensing::command::{Command, Proposal};
 use licensing::digest::Digest;
 use licensing::id::Seq;
 use licensing::ledger::Ledger;
-use licensing::outcome::{Applied, Outcome};
 use licensing::time::At;
+use openraft::OptionalSend;
 use openraft::entry::RaftEntry;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot};
-use openraft::{EntryPayload, OptionalSend};
-use storage::checkpoint::{Checkpoint, Loaded, StateFile};
+use storage::checkpoint::StateFile;
 use storage::disk::Disk;
 use storage::snapshot::{Incoming, Snapshot as SnapshotFile, Snapshots};
 use tokio::sync::{broadcast, watch};
 
-use crate::digests::Digests;
+use self::state::{State, holder_of};
 use crate::erasures::Erasures;
 use crate::feed::{Feed, SessionUpdate};
 use crate::holds::{Held, HoldCounts, Holder, Holds};
 use crate::snapshot_room::SnapshotRoom;
-use crate::stored::{damaged, decode, encode};
+use crate::stored::{damaged, decode};
 use crate::turns::Turns;
 use crate::types::{Answers, LogId, Membership, Payload, SnapshotMeta, TypeConfig};
 
 /// openraft with this state machine.
 pub(crate) type Raft = openraft::Raft<TypeConfig, Machine>;
-
-/// The interval between checkpoints.
-const CHECKPOINT_EVERY: Duration = Duration::from_secs(1);
-
-/// This many changed rows cause an earlier checkpoint. Nothing is applied while the changes are copied, which takes
-/// about 0.3 µs per row: 6 ms for this many, while the disk keeps up.
-const CHECKPOINT_ROWS_MAX: usize = 20_000;
 
 /// A node's ledger and its storage. Clones share it.
 #[derive(Clone)]
@@ -72,86 +66,6 @@ struct Shared {
     built: watch::Sender<Option<(At, Duration)>>,
     room: SnapshotRoom,
     erasures: Erasures,
-}
-
-#[derive(Default)]
-struct State {
-    ledger: Ledger,
-    applied: Option<LogId>,
-    membership: Membership,
-    digests: Digests,
-}
-
-impl State {
-    fn of(loaded: Loaded) -> io::Result<Self> {
-        Ok(Self {
-            applied: decode("the applied log id", &loaded.applied)?,
-            membership: decode("the membership", &loaded.membership)?,
-            ledger: loaded.ledger,
-            digests: Digests::default(),
-        })
-    }
-
-    /// The index of the last applied entry; 0 if there is none.
-    fn index(&self) -> u64 {
-        self.applied.map_or(0, |id| id.index())
-    }
-
-    fn apply(&mut self, id: LogId, payload: Payload) -> Answers {
-        let answers = match payload {
-            EntryPayload::Blank => Answers::default(),
-            EntryPayload::Normal(batch) => {
-                let applied = self.ledger.apply(&batch.0);
-                log_commands(&self.ledger, &batch.0.proposals, &applied);
-                Answers(applied)
-            }
-            EntryPayload::Membership(members) => {
-                self.membership = Membership::new(Some(id), members);
-                Answers::default()
-            }
-        };
-        self.applied = Some(id);
-        let ledger = &self.ledger;
-        self.digests.note(id.index(), || ledger.digest());
-        answers
-    }
-}
-
-/// What an entry holds the ledger for. Seat calls are in most entries, so it is named after any other command.
-fn holder_of(payload: &Payload) -> (Holder, &'static str) {
-    let EntryPayload::Normal(batch) = payload else {
-        return (Holder::Commands, "raft");
-    };
-    let is_seat_call =
-        |it: &Command| it.is_acquire() || matches!(it, Command::Heartbeat { .. } | Command::Release { .. });
-    let mut commands = batch.0.proposals.iter().map(|proposal| &proposal.command);
-    match commands.find(|command| !is_seat_call(command)) {
-        Some(Command::Tick) => (Holder::Tick, "tick"),
-        other => (Holder::Commands, other.map_or("seat calls", Command::name)),
-    }
-}
-
-/// Writes a line for each command, so that a request can be followed through the logs of all nodes.
-fn log_commands(ledger: &Ledger, proposals: &[Proposal], applied: &[Applied]) {
-    if !tracing::enabled!(target: "requests", tracing::Level::DEBUG) {
-        return;
-    }
-    for (proposal, applied) in proposals.iter().zip(applied) {
-        if !matches!(proposal.command, Command::Tick) {
-            let rejected = matches!(applied.outcome, Outcome::Rejected(_));
-            let id = proposal.request.map(|request| request.id);
-            let is_refusal = rejected && proposal.command.is_acquire();
-            let refusal = id.filter(|_| is_refusal).map(|id| ledger.refusal_id(id, applied.seq));
-            tracing::debug!(
-                target: "requests",
-                request_id = refusal.or(id).map(tracing::field::display),
-                seq = applied.seq.get(),
-                command = proposal.command.name(),
-                rejected,
-                "applied"
-            );
-        }
-    }
 }
 
 impl std::fmt::Debug for Machine {
@@ -333,93 +247,6 @@ impl Machine {
         &self.shared.file
     }
 
-    /// Waits until [`history`](Self::history) includes everything that was applied before this call. The node writes a
-    /// checkpoint immediately; concurrent calls share it.
-    pub(crate) async fn catch_up_history(&self) -> Result<(), storage::Error> {
-        let applied = self.state().index();
-        if applied <= self.shared.file.applied_index() {
-            return Ok(());
-        }
-        self.checkpoint_to(applied).await
-    }
-
-    /// Writes checkpoints while the node runs.
-    pub(crate) async fn write_checkpoints(self) {
-        let mut applied = self.shared.applied.subscribe();
-        loop {
-            if applied.changed().await.is_err() {
-                return;
-            }
-            let due = tokio::time::Instant::now() + CHECKPOINT_EVERY;
-            while self.state().ledger.changed_rows() < CHECKPOINT_ROWS_MAX
-                && tokio::time::timeout_at(due, applied.changed()).await.is_ok()
-            {}
-            if let Err(error) = self.checkpoint().await {
-                tracing::error!(%error, "the ledger cannot be written; this node stops");
-                self.shared.failed.send_replace(Some(error.to_string()));
-                return;
-            }
-        }
-    }
-
-    /// Waits while so many rows have changed that a checkpoint is due. More would lock the ledger longer while they are copied.
-    pub(crate) async fn wait_for_checkpoint(&self) {
-        let mut taken = self.shared.taken.subscribe();
-        while self.ledger(Ledger::changed_rows) >= CHECKPOINT_ROWS_MAX && taken.changed().await.is_ok() {}
-    }
-
-    /// Writes a last checkpoint, so that the next start has little to replay.
-    pub(crate) async fn close(&self) {
-        if let Err(error) = self.checkpoint().await {
-            tracing::warn!(%error, "the last checkpoint was not written; the next start replays the log instead");
-        }
-    }
-
-    async fn checkpoint(&self) -> Result<(), storage::Error> {
-        self.checkpoint_to(u64::MAX).await
-    }
-
-    /// Stores that the cluster version was raised, before any reply is sent and the next entry is applied. From then on, a
-    /// release that does not support the version refuses this node's data. If this release does not, the node stops here.
-    async fn keep_version(&self) -> io::Result<()> {
-        let kept = self.checkpoint().await;
-        kept.map_err(|error| {
-            self.shared.failed.send_replace(Some(error.to_string()));
-            io::Error::other(error)
-        })
-    }
-
-    /// Writes a checkpoint, unless another that is as new as `wanted` was written while this one waited for its turn.
-    async fn checkpoint_to(&self, wanted: u64) -> Result<(), storage::Error> {
-        let _writing = self.shared.writing.lock().await;
-        if wanted <= self.shared.file.applied_index() {
-            return Ok(());
-        }
-        if self.shared.state.is_poisoned() {
-            // An entry was applied partially. The previous checkpoint is consistent and must remain the newest.
-            let error = io::Error::other("applying an entry panicked");
-            return Err(damaged("the ledger in memory", &error));
-        }
-        let checkpoint = {
-            let mut state = self.state_for(Holder::Checkpoint, "checkpoint");
-            let index = state.index();
-            // Index 0 means either that nothing is applied or only the first entry; neither is worth skipping.
-            if index > 0 && index <= self.shared.file.applied_index() {
-                return Ok(());
-            }
-            Checkpoint {
-                changes: state.ledger.take_changes(),
-                applied: encode(&state.applied),
-                applied_index: index,
-                membership: encode(&state.membership),
-                digest: state.ledger.digest(),
-            }
-        };
-        self.shared.taken.send_replace(());
-        self.shared.feed.send_changes(&checkpoint.changes);
-        self.shared.file.write(checkpoint).await
-    }
-
     #[track_caller]
     fn state(&self) -> Held<'_, State> {
         self.state_for(Holder::Read, Location::caller().file())
@@ -548,35 +375,10 @@ impl RaftStateMachine<TypeConfig> for Machine {
 
 #[cfg(test)]
 mod tests {
-    use futures::FutureExt;
-    use licensing::catalogue::CreateCustomer;
-    use licensing::command::Entry;
-    use licensing::id::CustomerId;
+    use openraft::EntryPayload;
     use storage::MemoryDisk;
 
     use super::*;
-    use crate::types::Batch;
-
-    #[tokio::test]
-    async fn many_changed_rows_are_waited_for_until_a_checkpoint_has_taken_them() {
-        let machine = Machine::open(Arc::new(MemoryDisk::new().unwrap())).await.unwrap();
-        assert!(machine.wait_for_checkpoint().now_or_never().is_some());
-        let create = |number: usize| {
-            Proposal::by_system(Command::CreateCustomer(CreateCustomer {
-                id: CustomerId::from_bytes((number as u128).to_be_bytes()),
-                name: "Acme".into(),
-                email: None,
-                reference: None,
-            }))
-        };
-        let entry = Entry::at(At::from_ms(1), (0..CHECKPOINT_ROWS_MAX).map(create).collect());
-        let id = LogId::new(openraft::alias::CommittedLeaderIdOf::<TypeConfig>::new(1), 1);
-        machine.apply_offline(id, EntryPayload::Normal(Batch(Arc::new(entry))));
-        let mut waiting = Box::pin(machine.wait_for_checkpoint());
-        assert!((&mut waiting).now_or_never().is_none());
-        machine.checkpoint().await.unwrap();
-        assert!(waiting.now_or_never().is_some());
-    }
 
     #[tokio::test]
     async fn entries_that_a_power_failure_removed_from_the_log_are_in_a_snapshot() {

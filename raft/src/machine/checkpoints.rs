@@ -1,0 +1,144 @@
+//! When the changed rows are written to disk.
+
+use std::io;
+use std::time::Duration;
+
+use licensing::ledger::Ledger;
+use storage::checkpoint::Checkpoint;
+
+use super::Machine;
+use crate::holds::Holder;
+use crate::stored::{damaged, encode};
+
+/// The interval between checkpoints.
+const CHECKPOINT_EVERY: Duration = Duration::from_secs(1);
+
+/// This many changed rows cause an earlier checkpoint. Nothing is applied while the changes are copied, which takes
+/// about 0.3 µs per row: 6 ms for this many, while the disk keeps up.
+const CHECKPOINT_ROWS_MAX: usize = 20_000;
+
+impl Machine {
+    /// Waits until [`history`](Self::history) includes everything that was applied before this call. The node writes a
+    /// checkpoint immediately; concurrent calls share it.
+    pub(crate) async fn catch_up_history(&self) -> Result<(), storage::Error> {
+        let applied = self.state().index();
+        if applied <= self.shared.file.applied_index() {
+            return Ok(());
+        }
+        self.checkpoint_to(applied).await
+    }
+
+    /// Writes checkpoints while the node runs.
+    pub(crate) async fn write_checkpoints(self) {
+        let mut applied = self.shared.applied.subscribe();
+        loop {
+            if applied.changed().await.is_err() {
+                return;
+            }
+            let due = tokio::time::Instant::now() + CHECKPOINT_EVERY;
+            while self.state().ledger.changed_rows() < CHECKPOINT_ROWS_MAX
+                && tokio::time::timeout_at(due, applied.changed()).await.is_ok()
+            {}
+            if let Err(error) = self.checkpoint().await {
+                tracing::error!(%error, "the ledger cannot be written; this node stops");
+                self.shared.failed.send_replace(Some(error.to_string()));
+                return;
+            }
+        }
+    }
+
+    /// Waits while so many rows have changed that a checkpoint is due. More would lock the ledger longer while they are copied.
+    pub(crate) async fn wait_for_checkpoint(&self) {
+        let mut taken = self.shared.taken.subscribe();
+        while self.ledger(Ledger::changed_rows) >= CHECKPOINT_ROWS_MAX && taken.changed().await.is_ok() {}
+    }
+
+    /// Writes a last checkpoint, so that the next start has little to replay.
+    pub(crate) async fn close(&self) {
+        if let Err(error) = self.checkpoint().await {
+            tracing::warn!(%error, "the last checkpoint was not written; the next start replays the log instead");
+        }
+    }
+
+    pub(super) async fn checkpoint(&self) -> Result<(), storage::Error> {
+        self.checkpoint_to(u64::MAX).await
+    }
+
+    /// Stores that the cluster version was raised, before any reply is sent and the next entry is applied. From then on, a
+    /// release that does not support the version refuses this node's data. If this release does not, the node stops here.
+    pub(super) async fn keep_version(&self) -> io::Result<()> {
+        let kept = self.checkpoint().await;
+        kept.map_err(|error| {
+            self.shared.failed.send_replace(Some(error.to_string()));
+            io::Error::other(error)
+        })
+    }
+
+    /// Writes a checkpoint, unless another that is as new as `wanted` was written while this one waited for its turn.
+    async fn checkpoint_to(&self, wanted: u64) -> Result<(), storage::Error> {
+        let _writing = self.shared.writing.lock().await;
+        if wanted <= self.shared.file.applied_index() {
+            return Ok(());
+        }
+        if self.shared.state.is_poisoned() {
+            // An entry was applied partially. The previous checkpoint is consistent and must remain the newest.
+            let error = io::Error::other("applying an entry panicked");
+            return Err(damaged("the ledger in memory", &error));
+        }
+        let checkpoint = {
+            let mut state = self.state_for(Holder::Checkpoint, "checkpoint");
+            let index = state.index();
+            // Index 0 means either that nothing is applied or only the first entry; neither is worth skipping.
+            if index > 0 && index <= self.shared.file.applied_index() {
+                return Ok(());
+            }
+            Checkpoint {
+                changes: state.ledger.take_changes(),
+                applied: encode(&state.applied),
+                applied_index: index,
+                membership: encode(&state.membership),
+                digest: state.ledger.digest(),
+            }
+        };
+        self.shared.taken.send_replace(());
+        self.shared.feed.send_changes(&checkpoint.changes);
+        self.shared.file.write(checkpoint).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use futures::FutureExt;
+    use licensing::catalogue::CreateCustomer;
+    use licensing::command::{Command, Entry, Proposal};
+    use licensing::id::CustomerId;
+    use licensing::time::At;
+    use openraft::EntryPayload;
+    use storage::MemoryDisk;
+
+    use super::*;
+    use crate::types::{Batch, LogId};
+
+    #[tokio::test]
+    async fn many_changed_rows_are_waited_for_until_a_checkpoint_has_taken_them() {
+        let machine = Machine::open(Arc::new(MemoryDisk::new().unwrap())).await.unwrap();
+        assert!(machine.wait_for_checkpoint().now_or_never().is_some());
+        let create = |number: usize| {
+            Proposal::by_system(Command::CreateCustomer(CreateCustomer {
+                id: CustomerId::from_bytes((number as u128).to_be_bytes()),
+                name: "Acme".into(),
+                email: None,
+                reference: None,
+            }))
+        };
+        let entry = Entry::at(At::from_ms(1), (0..CHECKPOINT_ROWS_MAX).map(create).collect());
+        let id = LogId::new(openraft::alias::CommittedLeaderIdOf::<TypeConfig>::new(1), 1);
+        machine.apply_offline(id, EntryPayload::Normal(Batch(Arc::new(entry))));
+        let mut waiting = Box::pin(machine.wait_for_checkpoint());
+        assert!((&mut waiting).now_or_never().is_none());
+        machine.checkpoint().await.unwrap();
+        assert!(waiting.now_or_never().is_some());
+    }
+}

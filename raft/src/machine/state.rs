@@ -1,0 +1,94 @@
+//! What the ledger's lock protects, and how an entry changes it.
+
+use std::io;
+
+use licensing::command::{Command, Proposal};
+use licensing::ledger::Ledger;
+use licensing::outcome::{Applied, Outcome};
+use openraft::EntryPayload;
+use storage::checkpoint::Loaded;
+
+use crate::digests::Digests;
+use crate::holds::Holder;
+use crate::stored::decode;
+use crate::types::{Answers, LogId, Membership, Payload};
+
+#[derive(Default)]
+pub(super) struct State {
+    pub(super) ledger: Ledger,
+    pub(super) applied: Option<LogId>,
+    pub(super) membership: Membership,
+    pub(super) digests: Digests,
+}
+
+impl State {
+    pub(super) fn of(loaded: Loaded) -> io::Result<Self> {
+        Ok(Self {
+            applied: decode("the applied log id", &loaded.applied)?,
+            membership: decode("the membership", &loaded.membership)?,
+            ledger: loaded.ledger,
+            digests: Digests::default(),
+        })
+    }
+
+    /// The index of the last applied entry; 0 if there is none.
+    pub(super) fn index(&self) -> u64 {
+        self.applied.map_or(0, |id| id.index())
+    }
+
+    pub(super) fn apply(&mut self, id: LogId, payload: Payload) -> Answers {
+        let answers = match payload {
+            EntryPayload::Blank => Answers::default(),
+            EntryPayload::Normal(batch) => {
+                let applied = self.ledger.apply(&batch.0);
+                log_commands(&self.ledger, &batch.0.proposals, &applied);
+                Answers(applied)
+            }
+            EntryPayload::Membership(members) => {
+                self.membership = Membership::new(Some(id), members);
+                Answers::default()
+            }
+        };
+        self.applied = Some(id);
+        let ledger = &self.ledger;
+        self.digests.note(id.index(), || ledger.digest());
+        answers
+    }
+}
+
+/// What an entry holds the ledger for. Seat calls are in most entries, so it is named after any other command.
+pub(super) fn holder_of(payload: &Payload) -> (Holder, &'static str) {
+    let EntryPayload::Normal(batch) = payload else {
+        return (Holder::Commands, "raft");
+    };
+    let is_seat_call =
+        |it: &Command| it.is_acquire() || matches!(it, Command::Heartbeat { .. } | Command::Release { .. });
+    let mut commands = batch.0.proposals.iter().map(|proposal| &proposal.command);
+    match commands.find(|command| !is_seat_call(command)) {
+        Some(Command::Tick) => (Holder::Tick, "tick"),
+        other => (Holder::Commands, other.map_or("seat calls", Command::name)),
+    }
+}
+
+/// Writes a line for each command, so that a request can be followed through the logs of all nodes.
+fn log_commands(ledger: &Ledger, proposals: &[Proposal], applied: &[Applied]) {
+    if !tracing::enabled!(target: "requests", tracing::Level::DEBUG) {
+        return;
+    }
+    for (proposal, applied) in proposals.iter().zip(applied) {
+        if !matches!(proposal.command, Command::Tick) {
+            let rejected = matches!(applied.outcome, Outcome::Rejected(_));
+            let id = proposal.request.map(|request| request.id);
+            let is_refusal = rejected && proposal.command.is_acquire();
+            let refusal = id.filter(|_| is_refusal).map(|id| ledger.refusal_id(id, applied.seq));
+            tracing::debug!(
+                target: "requests",
+                request_id = refusal.or(id).map(tracing::field::display),
+                seq = applied.seq.get(),
+                command = proposal.command.name(),
+                rejected,
+                "applied"
+            );
+        }
+    }
+}
