@@ -43,7 +43,10 @@ impl ClientInfo {
         Self {
             instance: None,
             hostname: None,
-            ..self.clone()
+            app: self.app.clone(),
+            version: self.version.clone(),
+            os: self.os.clone(),
+            sdk: self.sdk.clone(),
         }
     }
 
