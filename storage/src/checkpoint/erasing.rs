@@ -65,8 +65,8 @@ impl View {
     fn erasures(&self, after: Seq, bytes_max: usize) -> Result<Vec<Erasure>, Error> {
         let after = RowKey::Erasure(after).to_bytes();
         let mut found = Vec::new();
-        for (key, wrapped) in self.rows(ERASURES, Some(&after), bytes_max)?.rows {
-            if let Row::Erasure(row) = ERASURES.read(FILE, &key, &wrapped)? {
+        for (key, wrapped) in self.rows(ERASURES, Some(&after), bytes_max)?.iter() {
+            if let Row::Erasure(row) = ERASURES.read(FILE, key, wrapped)? {
                 found.push(row);
             }
         }

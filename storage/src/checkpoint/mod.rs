@@ -24,6 +24,7 @@ mod table;
 mod unfinished_sessions;
 mod usage;
 mod view;
+mod wrapped_rows;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -49,7 +50,8 @@ pub(crate) use load::ledger;
 pub use pruned_hashes::Gone;
 pub(crate) use section::Section;
 use table::StateTables;
-pub(crate) use view::{FILE, Mark, View, WrappedRows};
+pub(crate) use view::{FILE, Mark, View};
+pub(crate) use wrapped_rows::WrappedRows;
 
 /// A file up to this length is checked completely when it is opened. Half of it takes 0.3 s of CPU time.
 const CHECKED_BYTES_MAX: u64 = 1 << 30;

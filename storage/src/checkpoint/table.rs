@@ -16,7 +16,8 @@ use redb::{Database, ReadableDatabase, TableHandle, WriteTransaction};
 use super::audit_segment::{self, Segment};
 use super::paced::Paced;
 use super::section::{Section, closed};
-use super::view::{FILE, MARK, MARKS, Mark, View, WrappedRows, wrap_mark};
+use super::view::{FILE, MARK, MARKS, Mark, View, wrap_mark};
+use super::wrapped_rows::WrappedRows;
 use super::{audit, audit_index, audit_leaves, dropping, unfinished_sessions, usage};
 use crate::disk::{Backend, File, guarded};
 use crate::error::{Context, Error};
@@ -211,12 +212,12 @@ fn write_rows(tx: &WriteTransaction, changes: &Changes) -> Result<(), Error> {
 fn write_wrapped(tx: &WriteTransaction, parts: impl Iterator<Item = Result<WrappedRows, Error>>) -> Result<(), Error> {
     let mut index = usage::Index::open(tx)?;
     for part in parts {
-        let WrappedRows { section, rows } = part?;
-        let mut table = tx.open_table(section.table()).context(FILE, "write")?;
-        for (key, wrapped) in rows {
-            table.insert(&key[..], &wrapped[..]).context(FILE, "write")?;
-            if section == Section::ClosedUsage {
-                index.note(&key)?;
+        let rows = part?;
+        let mut table = tx.open_table(rows.section.table()).context(FILE, "write")?;
+        for (key, wrapped) in rows.iter() {
+            table.insert(key, wrapped).context(FILE, "write")?;
+            if rows.section == Section::ClosedUsage {
+                index.note(key)?;
             }
         }
     }

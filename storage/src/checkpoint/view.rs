@@ -9,6 +9,7 @@ use redb::{ReadOnlyTable, ReadTransaction, ReadableTableMetadata, TableDefinitio
 use serde::{Deserialize, Serialize};
 
 use super::section::Section;
+use super::wrapped_rows::WrappedRows;
 use crate::codec::{self, Kind};
 use crate::error::{Context, Error};
 
@@ -29,13 +30,6 @@ pub(crate) struct Mark {
     pub(crate) membership: Vec<u8>,
     /// The ledger's digest after that entry.
     pub(crate) digest: [u8; 32],
-}
-
-/// Some rows of a section in key order, each in its envelope.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct WrappedRows {
-    pub(crate) section: Section,
-    pub(crate) rows: Vec<(Vec<u8>, Vec<u8>)>,
 }
 
 pub(super) fn wrap_mark(mark: &Mark) -> Vec<u8> {
@@ -74,24 +68,21 @@ impl View {
     /// The rows of a section after a key, each checked: about `bytes_max` bytes of them, and at least one if there is
     /// one.
     pub(crate) fn rows(&self, section: Section, after: Option<&[u8]>, bytes_max: usize) -> Result<WrappedRows, Error> {
+        let (mut rows, mut bytes) = (WrappedRows::new(section), 0);
         let Some(table) = self.section(section)? else {
-            return Ok(WrappedRows {
-                section,
-                rows: Vec::new(),
-            });
+            return Ok(rows);
         };
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
-        let (mut rows, mut bytes) = (Vec::new(), 0);
         for row in table.range::<&[u8]>((from, Bound::Unbounded)).context(FILE, "read")? {
             let (key, wrapped) = row.context(FILE, "read")?;
             section.open(FILE, key.value(), wrapped.value())?;
             bytes += key.value().len() + wrapped.value().len();
-            rows.push((key.value().to_vec(), wrapped.value().to_vec()));
+            rows.push(key.value(), wrapped.value());
             if bytes >= bytes_max {
                 break;
             }
         }
-        Ok(WrappedRows { section, rows })
+        Ok(rows)
     }
 
     /// The ledger's row about itself. `None` if nothing was applied.
@@ -113,7 +104,7 @@ impl View {
 
     fn small_table(&self, table: Table) -> Result<Vec<Row>, Error> {
         let section = Section::Ledger(table);
-        let rows = self.rows(section, None, usize::MAX)?.rows;
+        let rows = self.rows(section, None, usize::MAX)?;
         rows.iter()
             .map(|(key, wrapped)| section.read(FILE, key, wrapped))
             .collect()

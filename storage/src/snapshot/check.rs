@@ -66,16 +66,18 @@ impl CheckedRows {
         }
     }
 
-    fn count(&mut self, WrappedRows { section, rows }: &WrappedRows) -> Result<(), Error> {
-        for (key, wrapped) in rows {
-            section.open(&self.name, key, wrapped)?;
-            let place = (*section, key.clone());
-            if self.last.as_ref().is_some_and(|last| *last >= place) {
+    fn count(&mut self, rows: &WrappedRows) -> Result<(), Error> {
+        let mut last = self.last.as_ref().map(|(section, key)| (*section, &key[..]));
+        for (key, wrapped) in rows.iter() {
+            rows.section.open(&self.name, key, wrapped)?;
+            let place = Some((rows.section, key));
+            if last >= place {
                 return Err(self.corrupt("its rows are not in order"));
             }
-            self.last = Some(place);
+            last = place;
         }
-        *self.counts.entry(section.number()).or_default() += rows.len() as u64;
+        self.last = last.map(|(section, key)| (section, key.to_vec()));
+        *self.counts.entry(rows.section.number()).or_default() += rows.count();
         Ok(())
     }
 
@@ -133,13 +135,14 @@ pub(super) fn ledger(file: Arc<dyn File>, name: &str) -> Result<Ledger, Error> {
     let parts = CheckedRows::open(file, name)?;
     let mark = parts.header().mark.clone();
     let rows = parts.flat_map(|part| match part {
-        Ok(part) => decoded(name, part),
+        Ok(part) => decoded(name, &part),
         Err(error) => vec![Err(error)],
     });
     checkpoint::ledger(name, &mark, rows)
 }
 
-fn decoded(name: &str, WrappedRows { section, rows }: WrappedRows) -> Vec<Result<Row, Error>> {
+fn decoded(name: &str, rows: &WrappedRows) -> Vec<Result<Row, Error>> {
+    let section = rows.section;
     rows.iter()
         .map(|(key, wrapped)| section.read(name, key, wrapped))
         .filter(|row| row.is_err() || matches!(section, Section::Ledger(_)))

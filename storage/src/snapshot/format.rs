@@ -14,7 +14,7 @@ use licensing::digest::Digest;
 use licensing::id::ClusterId;
 use serde::{Deserialize, Serialize};
 
-use crate::checkpoint::{Mark, Section, WrappedRows};
+use crate::checkpoint::{Mark, WrappedRows};
 use crate::codec::{self, HEADER, Kind};
 use crate::disk::File;
 use crate::error::{Context, Error};
@@ -64,7 +64,7 @@ impl Frame {
                     payload.expect("the header is plain data, which postcard takes"),
                 )
             }
-            Self::Rows(rows) => (Kind::SnapshotRows, encode_rows(rows)),
+            Self::Rows(rows) => (Kind::SnapshotRows, rows.encode()),
             Self::End { frames } => (Kind::SnapshotEnd, frames.to_le_bytes().to_vec()),
         };
         codec::wrap(kind, &number.to_be_bytes(), &payload)
@@ -86,52 +86,11 @@ impl Frame {
                     frames: u64::from_le_bytes(frames),
                 })
             }
-            _ => decode_rows(open(Kind::SnapshotRows)?)
+            _ => WrappedRows::decode(open(Kind::SnapshotRows)?)
                 .map(Self::Rows)
                 .ok_or_else(malformed),
         }
     }
-}
-
-pub(super) fn encode_rows(WrappedRows { section, rows }: &WrappedRows) -> Vec<u8> {
-    let count = u32::try_from(rows.len()).expect("a frame has far fewer rows than 4 billion");
-    let mut payload = vec![section.number()];
-    payload.extend(count.to_le_bytes());
-    for (key, row) in rows {
-        payload.push(u8::try_from(key.len()).expect("no key is longer than 32 bytes"));
-        payload.extend(key);
-        payload.extend(u32::try_from(row.len()).expect("no row comes near 4 GiB").to_le_bytes());
-        payload.extend(row);
-    }
-    payload
-}
-
-pub(super) fn decode_rows(mut payload: &[u8]) -> Option<WrappedRows> {
-    let section = Section::from_number(take_byte(&mut payload)?)?;
-    let count = take_length(&mut payload)?;
-    let mut rows = Vec::new();
-    for _ in 0..count {
-        let key = usize::from(take_byte(&mut payload)?);
-        let key = take(&mut payload, key)?.to_vec();
-        let row = take_length(&mut payload)?;
-        rows.push((key, take(&mut payload, row)?.to_vec()));
-    }
-    payload.is_empty().then_some(WrappedRows { section, rows })
-}
-
-fn take<'a>(bytes: &mut &'a [u8], length: usize) -> Option<&'a [u8]> {
-    let (taken, rest) = bytes.split_at_checked(length)?;
-    *bytes = rest;
-    Some(taken)
-}
-
-fn take_byte(bytes: &mut &[u8]) -> Option<u8> {
-    take(bytes, 1).map(|taken| taken[0])
-}
-
-fn take_length(bytes: &mut &[u8]) -> Option<usize> {
-    let taken = take(bytes, 4)?.try_into().ok()?;
-    usize::try_from(u32::from_le_bytes(taken)).ok()
 }
 
 /// The position of the next frame.
@@ -187,6 +146,7 @@ mod tests {
     use licensing::row::Table;
 
     use super::*;
+    use crate::checkpoint::Section;
 
     fn frames() -> [Frame; 3] {
         let mark = Mark {
@@ -196,17 +156,16 @@ mod tests {
             digest: [4; 32],
         };
         let cluster = Some(ClusterId::from_bytes([5; 16]));
-        let rows = vec![(vec![6; 2], vec![7; 3]), (vec![8], vec![])];
+        let mut rows = WrappedRows::new(Section::Ledger(Table::Nodes));
+        rows.push(&[6; 2], &[7; 3]);
+        rows.push(&[8], &[]);
         [
             Frame::Header(Header {
                 cluster,
                 mark,
                 counts: vec![(0, 1), (128, 300)],
             }),
-            Frame::Rows(WrappedRows {
-                section: Section::Ledger(Table::Nodes),
-                rows,
-            }),
+            Frame::Rows(rows),
             Frame::End { frames: 2 },
         ]
     }
@@ -235,18 +194,5 @@ mod tests {
             assert_eq!(Frame::open("snap", 3, &wrapped).expect("it is sound"), frame);
             assert!(matches!(Frame::open("snap", 4, &wrapped), Err(Error::Corrupt { .. })));
         }
-    }
-
-    #[test]
-    fn rows_that_are_shorter_than_their_stated_length_are_rejected() {
-        let payload = encode_rows(&WrappedRows {
-            section: Section::ClosedUsage,
-            rows: vec![(vec![1], vec![2])],
-        });
-        for length in 0..payload.len() {
-            assert_eq!(decode_rows(&payload[..length]), None, "{length}");
-        }
-        let more = [&payload[..], &[0]].concat();
-        assert_eq!(decode_rows(&more), None);
     }
 }

@@ -59,9 +59,9 @@ impl Frames {
         }
         while let Some(section) = sections.front() {
             let rows = self.view.rows(*section, self.after.as_deref(), FRAME_BYTES)?;
-            self.after = rows.rows.last().map(|(key, _)| key.clone());
+            self.after = rows.iter().last().map(|(key, _)| key.to_vec());
             if self.after.is_some() {
-                self.rows_read += rows.rows.len() as u64;
+                self.rows_read += rows.count();
                 return Ok(Some(Frame::Rows(rows)));
             }
             sections.pop_front();

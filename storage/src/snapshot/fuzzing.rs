@@ -6,7 +6,7 @@ use licensing::digest::Digest;
 use licensing::ledger::Ledger;
 
 use super::check;
-use super::format::{Header, Position, decode_rows, encode_rows};
+use super::format::{Header, Position};
 use crate::checkpoint::{Section, WrappedRows};
 use crate::codec::{self, HEADER};
 use crate::disk::File;
@@ -49,13 +49,13 @@ pub fn mend(stream: &[u8]) -> Vec<u8> {
     let frames = frames(stream);
     let mut counts: Vec<(u8, u64)> = Section::all().map(|section| (section.number(), 0)).collect();
     let mut ledger = Vec::new();
-    for rows in frames.iter().filter_map(|(_, payload)| decode_rows(payload)) {
+    for rows in frames.iter().filter_map(|(_, payload)| WrappedRows::decode(payload)) {
         let found = counts
             .iter_mut()
             .find(|(number, _)| *number == rows.section.number())
             .expect("every section is counted");
-        found.1 += rows.rows.len() as u64;
-        ledger.extend(rows.rows.iter().filter_map(|(key, wrapped)| {
+        found.1 += rows.count();
+        ledger.extend(rows.iter().filter_map(|(key, wrapped)| {
             let row = rows.section.read(NAME, key, wrapped).ok()?;
             matches!(rows.section, Section::Ledger(_)).then_some(row)
         }));
@@ -84,23 +84,22 @@ fn frames(stream: &[u8]) -> Vec<([u8; 2], Vec<u8>)> {
         let Some((payload, next)) = behind.split_at_checked(length) else {
             break;
         };
-        let wrapped = decode_rows(payload).map(|rows| encode_rows(&wrap_rows(rows)));
+        let wrapped = WrappedRows::decode(payload).map(|rows| wrap_rows(&rows).encode());
         frames.push(([header[0], header[1]], wrapped.unwrap_or_else(|| payload.to_vec())));
         rest = next;
     }
     frames
 }
 
-fn wrap_rows(WrappedRows { section, rows }: WrappedRows) -> WrappedRows {
-    let wrap = |(key, wrapped): (Vec<u8>, Vec<u8>)| match wrapped.get(HEADER..) {
-        Some(row) if key.len() <= 32 => {
-            let row = section.wrap(&key, row);
-            (key, row)
+fn wrap_rows(rows: &WrappedRows) -> WrappedRows {
+    let mut mended = WrappedRows::new(rows.section);
+    for (key, wrapped) in rows.iter() {
+        match wrapped.get(HEADER..) {
+            Some(row) if key.len() <= 32 => mended.push(key, &rows.section.wrap(key, row)),
+            _ => mended.push(key, wrapped),
         }
-        _ => (key, wrapped),
-    };
-    let rows = rows.into_iter().map(wrap).collect();
-    WrappedRows { section, rows }
+    }
+    mended
 }
 
 /// Decodes a snapshot's header, and encodes the result.
@@ -110,5 +109,5 @@ pub(crate) fn header_again(payload: &[u8]) -> Option<Vec<u8>> {
 
 /// Decodes the rows of a frame, and encodes the result.
 pub(crate) fn rows_again(payload: &[u8]) -> Option<Vec<u8>> {
-    decode_rows(payload).map(|rows| encode_rows(&rows))
+    WrappedRows::decode(payload).map(|rows| rows.encode())
 }
