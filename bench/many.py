@@ -36,6 +36,8 @@ ENDING = 60
 RATE = 500
 # So many of the slowest intervals are explained.
 EXPLAINED = 5
+# Restarts of the same node differ by up to half, so the result is a median.
+RESTARTS = 3
 
 
 def restart(node: Member) -> float:
@@ -108,10 +110,12 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
             sys.exit(f"the sessions were not acquired: usher bench live exited with {bench.wait()}")
         first, killed, lost = nodes.nodes
         expect(nodes.leader() is first, "the first node is still the leader; if not, run the measurement again")
-        time.sleep(20)
         print("killing and restarting one follower …", file=sys.stderr)
-        restarted = restart(killed)
-        time.sleep(20)
+        restarts = []
+        for _ in range(RESTARTS):
+            time.sleep(8)
+            restarts.append(restart(killed))
+        time.sleep(8)
         print("replacing the other follower after the loss of its disk …", file=sys.stderr)
         ready, whole = replace(nodes, lost)
         print("sending heartbeats to the end of the interval …", file=sys.stderr)
@@ -130,7 +134,8 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
         "sessions": told["sessions"],
         "acquired_per_second": told["acquiring"]["rate"],
         "resident_bytes": [process["resident_bytes"] for process in before if process["process"] != "load"],
-        "restart_seconds": restarted,
+        "restart_seconds": statistics.median(restarts),
+        "each_restart_seconds": restarts,
         "empty_node_ready_seconds": ready,
         "empty_node_whole_seconds": whole,
         "heartbeat_p99_ms": {
@@ -215,7 +220,7 @@ def main() -> None:
     parser.add_argument("usher", type=Path)
     parser.add_argument("--before", type=Path, nargs="+", default=[], help="other builds, measured afterwards")
     parser.add_argument("--sessions", type=int, default=1_000_000)
-    parser.add_argument("--seconds", type=int, default=BEATING, help="the duration of the heartbeats; at least 60")
+    parser.add_argument("--seconds", type=int, default=BEATING, help="the duration of the heartbeats; at least 90")
     parser.add_argument("--ends", type=int, default=100_000)
     parser.add_argument("--out", type=Path)
     arguments = parser.parse_args()

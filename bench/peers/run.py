@@ -59,10 +59,10 @@ def measure(name: str, settings: Settings, needs: Needs) -> dict[str, Any]:
 
 
 def compare(settings: Settings, needs: Needs) -> dict[str, list[dict[str, Any]]]:
-    """Measure each system once per round, so that background load affects all of them equally."""
+    """Measure each system once per round, every other round in reverse, so that background load affects all equally."""
     rounds: dict[str, list[dict[str, Any]]] = {name: [] for name in settings.systems}
     for number in range(1, settings.rounds + 1):
-        for name, runs in rounds.items():
+        for name, runs in list(rounds.items())[:: 1 if number % 2 else -1]:
             print(f"Round {number} of {settings.rounds}: {name} …", file=sys.stderr, end=" ", flush=True)
             runs.append(measure(name, settings, needs))
             print(f"{runs[-1]['rate']:.0f} calls/s", file=sys.stderr)
