@@ -79,6 +79,9 @@ mod tests {
     use std::sync::Arc;
 
     use futures::FutureExt;
+    use licensing::command::Command;
+    use licensing::id::{FingerprintHash, HolderKey, LicenseId, SessionHash};
+    use licensing::seat::Acquire;
     use storage::MemoryDisk;
 
     use super::*;
@@ -86,6 +89,27 @@ mod tests {
 
     fn id(index: u64) -> LogId {
         LogId::new(openraft::alias::CommittedLeaderIdOf::<TypeConfig>::new(1), index)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_follower_that_has_just_forwarded_an_acquire_is_a_forwarder() {
+        let (forwarders, follower) = (Forwarders::default(), NodeId::new(2));
+        let heartbeat = Proposal::by_system(Command::Heartbeat { sessions: Vec::new() });
+        let acquire = Proposal::by_system(Command::Acquire(Acquire {
+            license: LicenseId::from_bytes([1; 16]),
+            session: SessionHash::from_bytes([2; 32]),
+            by_fingerprint: HolderKey::from_bytes([3; 16]),
+            by_instance: None,
+            fingerprint: FingerprintHash::from_bytes([4; 32]),
+            replaces: None,
+            client: None,
+        }));
+        forwarders.note(follower, std::slice::from_ref(&heartbeat));
+        assert!(!forwarders.includes(follower));
+        forwarders.note(follower, &[heartbeat, acquire]);
+        assert!(forwarders.includes(follower) && !forwarders.includes(NodeId::new(3)));
+        tokio::time::advance(FORWARDER_FOR).await;
+        assert!(!forwarders.includes(follower));
     }
 
     #[tokio::test(start_paused = true)]

@@ -163,7 +163,7 @@ impl<K: Copy + Ord, V> Packed<K, V> {
     }
 }
 
-/// Like `partition_point`, but twice as fast if the items are not in the processor's cache. A binary search waits for each
+/// Like `partition_point`, but faster if the items are not in the processor's cache. A binary search waits for each
 /// item before it knows the next. This one advances in equal steps, so the processor fetches several at once.
 fn count_first<T>(items: &[T], is_before: impl Fn(&T) -> bool) -> usize {
     // New rows have the highest keys.

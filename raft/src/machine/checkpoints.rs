@@ -119,7 +119,7 @@ mod tests {
     use storage::MemoryDisk;
 
     use super::*;
-    use crate::types::{Batch, LogId};
+    use crate::types::{Batch, LogId, TypeConfig};
 
     #[tokio::test]
     async fn many_changed_rows_are_waited_for_until_a_checkpoint_has_taken_them() {

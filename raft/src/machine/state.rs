@@ -92,3 +92,26 @@ fn log_commands(ledger: &Ledger, proposals: &[Proposal], applied: &[Applied]) {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use licensing::command::Entry;
+    use licensing::time::At;
+
+    use super::*;
+    use crate::types::Batch;
+
+    #[test]
+    fn a_hold_is_named_after_its_first_command_that_is_no_seat_call() {
+        let holder = |other: Option<Command>| {
+            let commands = [Command::Heartbeat { sessions: Vec::new() }].into_iter().chain(other);
+            let entry = Entry::at(At::from_ms(1), commands.map(Proposal::by_system).collect());
+            holder_of(&EntryPayload::Normal(Batch(Arc::new(entry))))
+        };
+        assert_eq!(holder(None), (Holder::Commands, "seat calls"));
+        assert_eq!(holder(Some(Command::Tick)), (Holder::Tick, "tick"));
+        assert_eq!(holder(Some(Command::RestartTurns)), (Holder::Commands, "restart_turns"));
+    }
+}

@@ -148,3 +148,62 @@ fn decoded(name: &str, rows: &WrappedRows) -> Vec<Result<Row, Error>> {
         .filter(|row| row.is_err() || matches!(section, Section::Ledger(_)))
         .collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use licensing::row::Table;
+
+    use super::*;
+    use crate::checkpoint::Mark;
+    use crate::disk::Disk;
+    use crate::memory::MemoryDisk;
+    use crate::snapshot::format::append;
+
+    /// Checks a snapshot whose checksums and counts are right. Each frame has a section and keys of one byte.
+    fn problem(parts: &[(Section, &[u8])]) -> Option<String> {
+        let mark = Mark {
+            applied_index: 1,
+            applied: Vec::new(),
+            membership: Vec::new(),
+            digest: [0; 32],
+        };
+        let (mut counts, mut frames) = (no_rows(), Vec::new());
+        for (section, keys) in parts {
+            let mut rows = WrappedRows::new(*section);
+            for key in keys.chunks(1) {
+                rows.push(key, &section.wrap(key, b"row"));
+            }
+            *counts.entry(section.number()).or_default() += rows.count();
+            frames.push(Frame::Rows(rows));
+        }
+        let (cluster, counts) = (None, counts.into_iter().collect());
+        frames.insert(0, Frame::Header(Header { cluster, mark, counts }));
+        frames.push(Frame::End {
+            frames: frames.len() as u64,
+        });
+        let bytes: Vec<u8> = (0..).zip(frames).flat_map(|(at, frame)| frame.wrap(at)).collect();
+        let disk = MemoryDisk::new().expect("threads can be started");
+        let file = disk.open("snap").expect("it is created");
+        append(&*file, "snap", 0, &bytes).expect("there is room");
+        check(file.into(), "snap").err().map(|error| error.to_string())
+    }
+
+    #[test]
+    fn rows_must_ascend_within_a_frame_and_across_frames() {
+        let (early, late) = (Section::Ledger(Table::Nodes), Section::ClosedUsage);
+        assert_eq!(problem(&[(early, &[1, 2]), (early, &[3]), (late, &[0])]), None);
+        let disordered: [&[(Section, &[u8])]; 5] = [
+            &[(early, &[1, 1])],
+            &[(early, &[2, 1])],
+            &[(early, &[1, 3]), (early, &[2])],
+            &[(early, &[1]), (early, &[]), (early, &[1])],
+            &[(late, &[1]), (early, &[2])],
+        ];
+        for parts in disordered {
+            assert!(
+                problem(parts).is_some_and(|it| it.contains("not in order")),
+                "{parts:?}"
+            );
+        }
+    }
+}

@@ -109,5 +109,10 @@ pub(crate) fn header_again(payload: &[u8]) -> Option<Vec<u8>> {
 
 /// Decodes the rows of a frame, and encodes the result.
 pub(crate) fn rows_again(payload: &[u8]) -> Option<Vec<u8>> {
-    WrappedRows::decode(payload).map(|rows| rows.encode())
+    let rows = WrappedRows::decode(payload)?;
+    let mut again = WrappedRows::new(rows.section);
+    for (key, wrapped) in rows.iter() {
+        again.push(key, wrapped);
+    }
+    Some(again.encode())
 }
