@@ -43,7 +43,7 @@ bench-permits: $(KIT) release-tools ## Measure checks of permits with a million 
 	$(RELEASE)
 	$(PYTHON) bench/permits.py $(TARGET)/release/usher $(COUNT)
 
-bench-many: $(KIT) release-tools ## Benchmark a million live sessions: SESSIONS=n EXPIRING=n BEAT_SECONDS=n BEFORE="other builds" OUT=file (12 minutes)
+bench-many: $(KIT) release-tools ## Benchmark a million live sessions: SESSIONS=n EXPIRING=n BEAT_SECONDS=n BEFORE="other builds" OUT=file (12 minutes each)
 	$(RELEASE)
 	$(PYTHON) bench/many.py $(TARGET)/release/usher $(call options,sessions=SESSIONS ends=EXPIRING seconds=BEAT_SECONDS before=BEFORE out=OUT)
 

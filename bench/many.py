@@ -130,6 +130,9 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
     intervals = [(at, p99) for at, p99 in slots(told["beating"]) if at >= calm_from]
     calm = [p99 for _, p99 in intervals]
     expect(bool(calm), "the heartbeats outlast the recovery; if not, raise --seconds")
+    includes_snapshot = last_snapshot(first) >= calm_from
+    if not includes_snapshot:
+        print("warning: the leader reports no snapshot in the measured intervals", file=sys.stderr)
     return {
         "sessions": told["sessions"],
         "acquired_per_second": told["acquiring"]["rate"],
@@ -144,7 +147,7 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
             "longest": max(calm),
             "each": calm,
             "slowest": slowest(intervals, told["beating"], stalls),
-            "includes_snapshot": last_snapshot(first) >= calm_from,
+            "includes_snapshot": includes_snapshot,
         },
         "heartbeats_kept": told["heartbeats_kept"],
         "heartbeats_late": told["heartbeats_late"],
@@ -220,7 +223,7 @@ def main() -> None:
     parser.add_argument("usher", type=Path)
     parser.add_argument("--before", type=Path, nargs="+", default=[], help="other builds, measured afterwards")
     parser.add_argument("--sessions", type=int, default=1_000_000)
-    parser.add_argument("--seconds", type=int, default=BEATING, help="the duration of the heartbeats; at least 90")
+    parser.add_argument("--seconds", type=int, default=BEATING, help="the duration of the heartbeats; the recovery takes up to 120 s")
     parser.add_argument("--ends", type=int, default=100_000)
     parser.add_argument("--out", type=Path)
     arguments = parser.parse_args()

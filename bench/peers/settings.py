@@ -49,7 +49,7 @@ class Settings:
             clients=_count("CLIENTS", 64),
             duration=_duration("DURATION", "10s"),
             warmup=_duration("WARMUP", "2s"),
-            rounds=_count("ROUNDS", 3),
+            rounds=_count("ROUNDS", 6),
             workers=_count("WORKERS", 2),
             redis_fsync=_one_of("REDIS_FSYNC", "everysec", "always"),
             out=os.environ.get("OUT") or "",
