@@ -124,6 +124,27 @@ async fn metrics_count_events_and_contain_no_license() {
 }
 
 #[tokio::test]
+async fn the_limits_leave_out_what_a_suspended_license_cannot_use() {
+    let server = TestServer::start().await;
+    let sold = server
+        .sell(json!({"seats": 5, "units": {"cores": {"amount": 8}}, "default_use": {}}))
+        .await;
+    let limits = async || {
+        let seats = server.metric(r#"usher_seats_limit{product="coditect"}"#).await;
+        let cores = r#"usher_units_limit{product="coditect",unit="cores"}"#;
+        seats.zip(server.metric(cores).await)
+    };
+    for (change, body, expected) in [
+        ("suspend", json!({"reason": "unpaid"}), (0.0, 0.0)),
+        ("reinstate", json!({}), (5.0, 8.0)),
+    ] {
+        let path = format!("/licenses/{}/{change}", sold.license);
+        server.post(&path, body).await.expect(200);
+        assert_eq!(limits().await, Some(expected), "{change}");
+    }
+}
+
+#[tokio::test]
 async fn licenses_that_expire_soon_are_counted() {
     let server = TestServer::start().await;
     let sold = server.sell(json!({})).await;

@@ -38,19 +38,21 @@ impl Tally for ByProduct {
     fn add(&mut self, license: &Figures, count: u64) {
         let product = self.0.entry(license.product).or_default();
         let of_all = |number: u32| u64::from(number) * count;
+        // What a license that is not active does not use is not free either.
+        let usable = |limit, in_use| if license.is_active { limit } else { in_use };
         // The seats of a trial are only its room.
         if license.is_trial {
             product.trials += of_all(license.in_use);
             product.full_trials += of_all(license.is_full.into());
         } else {
-            product.limit += of_all(license.limit);
+            product.limit += of_all(usable(license.limit, license.in_use));
             product.in_use += of_all(license.in_use);
         }
         product.sessions += of_all(license.sessions);
         product.ghosts += of_all(license.ghosts);
         product.ending += of_all(license.expires_soon.into());
         for (name, amount, in_use) in &license.units {
-            product.units.add(name, [*amount, *in_use].map(of_all));
+            product.units.add(name, [usable(*amount, *in_use), *in_use].map(of_all));
         }
     }
 }
@@ -80,7 +82,11 @@ impl Seats {
                 "Trials that remember as many machines as they may, by product",
                 |seats| seats.full_trials,
             ),
-            ("seats_limit", "Seat limit, by product", |seats| seats.limit),
+            (
+                "seats_limit",
+                "Seat limit, by product; a license that is not active adds only its seats in use",
+                |seats| seats.limit,
+            ),
             (
                 "seats_in_use",
                 "Seats in use, by product; activations count, and trials do not",

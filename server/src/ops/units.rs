@@ -30,7 +30,7 @@ pub(super) fn encode(encoder: &mut DescriptorEncoder, products: &[(&str, &Produc
     let metrics = [
         (
             "units_limit",
-            "Amounts of units, by product and unit; at most 32 units of a product",
+            "Amounts of units, by product and unit; at most 32 units of a product. A license that is not active adds only what it uses",
         ),
         (
             "units_in_use",
