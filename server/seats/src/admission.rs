@@ -66,17 +66,18 @@ pub(crate) async fn admit(
         return Ok(Admission::Propose);
     };
     let limited = |limit, problem, wait| Err(api.limited(Subject::License(license), limit, problem, wait));
+    let is_node_full = case.is_memory_full || (exceeded.by_room && case.room.is_small);
     match case.preview {
         Preview::Heartbeat(session) => Ok(Admission::Heartbeat(session)),
         Preview::Refusal(rejection) => {
             let reason = Refusal::of(&rejection);
             // Ended trials are no sign of abuse. The metric of acquires counts them.
-            if !case.is_trial && !case.is_memory_full {
+            if !case.is_trial && !is_node_full {
                 api.count_limited(Subject::License(license), Limit::Refusals, Some(reason));
             }
             Err(refused(api, rejection, |_| Some(license)))
         }
-        Preview::Undecided if case.is_memory_full => Err(ProposeError::MemoryFull.into()),
+        Preview::Undecided if is_node_full => Err(ProposeError::MemoryFull.into()),
         Preview::Undecided if case.is_machine_full => {
             limited(Limit::Sessions, "This machine has too many sessions.", ROOM_FREE_IN)
         }

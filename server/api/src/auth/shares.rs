@@ -103,14 +103,16 @@ impl Api {
                 .about()
                 .license()
                 .filter(|_| ledger.would_grow(proposal));
-            let lacks_room = |license: &LicenseId| {
-                let seats = seats_of(ledger, *license).unwrap_or(0);
-                Room::of_license(ledger, *license, seats, self.space(ledger)).left < weight.div_ceil(SESSION_BYTES)
-            };
-            Some((units(weight), grown.filter(lacks_room)))
+            let lacking = grown.and_then(|license| {
+                let seats = seats_of(ledger, license).unwrap_or(0);
+                let room = Room::of_license(ledger, license, seats, self.space(ledger));
+                (room.left < weight.div_ceil(SESSION_BYTES)).then_some((license, room))
+            });
+            Some((units(weight), lacking))
         };
         match self.cluster().ledger(look) {
-            Some((_, Some(license))) if !self.cluster().is_memory_full() => {
+            Some((_, Some((_, room)))) if room.is_small && room.left == 0 => Err(ProposeError::MemoryFull.into()),
+            Some((_, Some((license, _)))) if !self.cluster().is_memory_full() => {
                 let problem = "This license has its share of the server's memory.";
                 Err(self.limited(Subject::License(license), Limit::Memory, problem, ROOM_FREE_IN))
             }

@@ -217,7 +217,11 @@ mod tests {
     #[test]
     fn short_room_limits_the_heaviest_user_first() {
         let budgets = Tested::default();
-        let short = |left| Room { left, is_short: true };
+        let short = |left| Room {
+            left,
+            is_short: true,
+            ..Room::AMPLE
+        };
         assert_eq!(flood(&budgets, std::iter::repeat(0), short(160), 0), 10);
         let take = |user, left| budgets.take("flooded", user, one(short(left)), 0);
         assert!(take(0, 160).is_err_and(|exceeded| exceeded.by_user));

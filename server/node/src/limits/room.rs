@@ -18,6 +18,9 @@ const SEAT_BYTES: u64 = 4 * SESSION_BYTES;
 /// All trials together get this part of the room, and the sessions on top of them a quarter of that.
 const TRIALS_DIVISOR: u64 = 8;
 
+/// A license is small if it stores less than this part of the room, and no more than its seats account for.
+const SMALL_DIVISOR: u64 = 100;
+
 /// What a node may store for licenses, in bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Space {
@@ -63,6 +66,8 @@ pub struct Room {
     pub left: u64,
     /// Whether less than a fifth of its part is left.
     pub(crate) is_short: bool,
+    /// Whether the owner stores little. If it has no room, the cause is a full node, and the owner must not be blamed.
+    pub is_small: bool,
 }
 
 impl Room {
@@ -70,6 +75,7 @@ impl Room {
     pub const AMPLE: Self = Self {
         left: u64::MAX,
         is_short: false,
+        is_small: false,
     };
 
     /// The room of a license with these seats.
@@ -79,7 +85,10 @@ impl Room {
             .usage_open(license)
             .map_or(0, |hour| hour.refusals.values().sum());
         let own = ledger.stored_bytes_of(license) + ledger.results_stored().min(refused) * RESULT_BYTES;
-        Self::of(own, seats, space.free)
+        Self {
+            is_small: own < space.size / SMALL_DIVISOR && beyond_seats(own, seats) == 0,
+            ..Self::of(own, seats, space.free)
+        }
     }
 
     /// The room for the row of a new trial, for a session on top of a trial, or for both. Rows may fill the whole share, and the
@@ -97,6 +106,7 @@ impl Room {
         Self {
             left: left / SESSION_BYTES,
             is_short: left < share / 20,
+            is_small: false,
         }
     }
 
@@ -116,6 +126,7 @@ impl Room {
         Self {
             left: left / SESSION_BYTES,
             is_short: left < own / 4,
+            is_small: false,
         }
     }
 }
