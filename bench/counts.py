@@ -37,7 +37,8 @@ FEW, SOME = 1, 200
 WITHOUT_PRCTL = ["strace", "-Df", "--output=/dev/null", "--seccomp-bpf", "--trace=prctl", "--inject=prctl:error=EINVAL"]
 
 APPLY = "licensing::ledger::Ledger::apply"
-CHECKPOINT = re.compile(r"redb::|storage::checkpoint::")
+# Checkpoints and the entries of ticks copy more on a slower machine.
+TIMED = re.compile(r"redb::|storage::(checkpoint|log)::|openraft::core::raft_core::|openraft_rt_tokio::")
 COMMIT = "redb::transactions::WriteTransaction::commit"
 # Copies are attributed to the callers of these functions.
 GENERAL = re.compile(r"[<&]*(core|alloc|std)::|[^:]*$")
@@ -102,7 +103,7 @@ def copied_until(usher: Path, last: str) -> dict[str, Counter[str]]:
         node.stop()
         copied: dict[str, Counter[str]] = {"copied bytes": Counter(), "copied bytes in apply": Counter()}
         for size, stack in read_copies(node.home / "copies"):
-            if not any(map(CHECKPOINT.search, stack)):
+            if not any(map(TIMED.search, stack)):
                 origin = next((function for function in stack if not GENERAL.match(function)), stack[-1])
                 copied["copied bytes"][origin] += size
                 copied["copied bytes in apply"][origin] += size * (APPLY in stack)
