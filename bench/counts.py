@@ -30,8 +30,9 @@ WIDTH = 32
 CALLS = 24 * WIDTH
 # Ticks and idle workers add a little, and more on a slow machine.
 TOLERANCE = 0.04
-# What they add to a count near zero: allocations, and instructions or bytes.
-FEW, SOME = 1, 200
+# What they add to a small count: allocations, and instructions or bytes. Random hashes also decide how many bytes an
+# index moves.
+FEW, SOME = 1, 500
 
 # With `prctl`, rustix finds the kernel's code for clocks, which valgrind has unmapped. Without, it asks valgrind.
 WITHOUT_PRCTL = ["strace", "-Df", "--output=/dev/null", "--seccomp-bpf", "--trace=prctl", "--inject=prctl:error=EINVAL"]

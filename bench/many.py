@@ -223,7 +223,9 @@ def main() -> None:
     parser.add_argument("usher", type=Path)
     parser.add_argument("--before", type=Path, nargs="+", default=[], help="other builds, measured afterwards")
     parser.add_argument("--sessions", type=int, default=1_000_000)
-    parser.add_argument("--seconds", type=int, default=BEATING, help="the duration of the heartbeats; the recovery takes up to 120 s")
+    parser.add_argument(
+        "--seconds", type=int, default=BEATING, help="the duration of the heartbeats; the recovery takes up to 120 s"
+    )
     parser.add_argument("--ends", type=int, default=100_000)
     parser.add_argument("--out", type=Path)
     arguments = parser.parse_args()
