@@ -2,84 +2,135 @@
 //!
 //! A follower answers an acquire only after it has applied it, and it learns of a commit from an append. openraft builds
 //! the next append as soon as the last one is acknowledged, a moment before that acknowledgement commits its entries.
-//! Under load, the follower would then learn of each commit one append, and so one sync, later.
+//! Under load, the follower would then learn of each commit one append, and so one sync, later. Waiting for the commit
+//! costs processor time and delays the next entry, so only followers that forward acquires get it.
 //!
-//! Waiting for the commit costs processor time and delays the next entry, so only followers that forward acquires get it.
+//! A commit needs only a majority. If a follower has no callers, and the entries that it acknowledges are already committed,
+//! it gets the next ones after a pause. One append and one sync then serve several entries. A caller ends the pause.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
-use licensing::command::Proposal;
 use licensing::id::NodeId;
 use openraft::entry::RaftEntry;
 use openraft::raft::AppendEntriesRequest;
+use tokio::sync::Notify;
 use tokio::time::{Instant, timeout};
 
 use crate::machine::Machine;
 use crate::types::TypeConfig;
+use crate::wire::Request;
 
 /// A commit that takes longer waits for another node, and this follower should not wait with it.
 const COMMIT_WITHIN: Duration = Duration::from_millis(2);
 
-/// Long enough for an acquire to be committed.
-const FORWARDER_FOR: Duration = Duration::from_millis(100);
+/// The pause of a follower that commits do not need. If another node then becomes slow, one commit waits this long at most.
+const SPARE_PAUSE: Duration = Duration::from_millis(5);
+
+/// Long enough for a call to be committed.
+const CALLER_WAITS_FOR: Duration = Duration::from_millis(100);
 
 pub(crate) type Append = AppendEntriesRequest<TypeConfig>;
 
-/// When each follower last forwarded an acquire.
+/// The calls that may be waiting at a follower.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Calls {
+    Acquires,
+    Others,
+}
+
+/// When each follower last passed calls on to the leader.
 #[derive(Debug, Default)]
-pub(crate) struct Forwarders(Mutex<BTreeMap<NodeId, Instant>>);
+pub(crate) struct Forwarders {
+    times: Mutex<BTreeMap<(NodeId, Calls), Instant>>,
+    noted: Notify,
+}
 
 impl Forwarders {
-    pub(crate) fn note(&self, follower: NodeId, proposals: &[Proposal]) {
-        if proposals.iter().any(|proposal| proposal.command.is_acquire()) {
-            self.times().insert(follower, Instant::now());
+    pub(crate) fn note(&self, follower: NodeId, request: &Request) {
+        let calls = match request {
+            Request::Propose(proposals) if proposals.iter().any(|it| it.command.is_acquire()) => Calls::Acquires,
+            Request::Propose(_) | Request::ReadIndex => Calls::Others,
+            _ => return,
+        };
+        self.times().insert((follower, calls), Instant::now());
+        self.noted.notify_waiters();
+    }
+
+    async fn wait_for_calls_at(&self, follower: NodeId) {
+        loop {
+            let noted = self.noted.notified();
+            if self.calls_at(follower).is_some() {
+                return;
+            }
+            noted.await;
         }
     }
 
-    pub(crate) fn includes(&self, follower: NodeId) -> bool {
-        self.times()
-            .get(&follower)
-            .is_some_and(|at| at.elapsed() < FORWARDER_FOR)
+    fn calls_at(&self, follower: NodeId) -> Option<Calls> {
+        let times = self.times();
+        let is_recent = |at: &Instant| at.elapsed() < CALLER_WAITS_FOR;
+        [Calls::Acquires, Calls::Others]
+            .into_iter()
+            .find(|calls| times.get(&(follower, *calls)).is_some_and(is_recent))
     }
 
-    fn times(&self) -> MutexGuard<'_, BTreeMap<NodeId, Instant>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    fn times(&self) -> MutexGuard<'_, BTreeMap<(NodeId, Calls), Instant>> {
+        self.times.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// While `is_awaited`, takes each of `appends` after the entries of the one before are applied, so that it reports their
-/// commit.
-pub(crate) fn after_commits(
+/// An append with entries.
+#[derive(Clone, Copy)]
+struct Sent {
+    last: u64,
+    /// Whether it left out committed entries. A follower that catches up gets no pause.
+    is_behind: bool,
+}
+
+impl Sent {
+    fn of(append: &Append) -> Option<Self> {
+        let last = append.entries.last()?.index();
+        let is_behind = append.leader_commit.is_some_and(|commit| commit.index() > last);
+        Some(Self { last, is_behind })
+    }
+
+    /// Waits until the next append is due. This one has just been acknowledged.
+    async fn wait(self, machine: &Machine, forwarders: &Forwarders, follower: NodeId) {
+        if forwarders.calls_at(follower) == Some(Calls::Acquires) {
+            let _late = timeout(COMMIT_WITHIN, machine.wait_applied(self.last)).await;
+        } else if !self.is_behind && machine.applied() >= self.last {
+            let _none = timeout(SPARE_PAUSE, forwarders.wait_for_calls_at(follower)).await;
+        }
+    }
+}
+
+/// Takes each of `appends` when it is due. openraft builds it at that moment, with all entries and the newest commit.
+pub(crate) fn when_due(
     appends: impl Stream<Item = Append> + Unpin,
     machine: Machine,
-    is_awaited: impl Fn() -> bool,
+    forwarders: Arc<Forwarders>,
+    follower: NodeId,
 ) -> impl Stream<Item = Append> {
     stream::unfold(
-        (appends, machine, is_awaited, None),
-        |(mut appends, machine, is_awaited, sent)| async move {
-            if let Some(index) = sent
-                && is_awaited()
-            {
-                let _late = timeout(COMMIT_WITHIN, machine.wait_applied(index)).await;
+        (appends, machine, forwarders, None::<Sent>),
+        move |(mut appends, machine, forwarders, sent)| async move {
+            if let Some(sent) = sent {
+                sent.wait(&machine, &forwarders, follower).await;
             }
             let append = appends.next().await?;
-            let sent = append.entries.last().map(RaftEntry::index);
-            Some((append, (appends, machine, is_awaited, sent)))
+            let sent = Sent::of(&append);
+            Some((append, (appends, machine, forwarders, sent)))
         },
     )
 }
 
 #[cfg(test)]
 mod tests {
-    use std::cell::Cell;
-    use std::pin::pin;
-    use std::sync::Arc;
-
     use futures::FutureExt;
-    use licensing::command::Command;
+    use licensing::command::{Command, Proposal};
     use licensing::id::{FingerprintHash, HolderKey, LicenseId, SessionHash};
     use licensing::seat::Acquire;
     use storage::MemoryDisk;
@@ -87,13 +138,15 @@ mod tests {
     use super::*;
     use crate::types::{LogEntry, LogId, Payload, Vote};
 
+    const FOLLOWER: NodeId = NodeId::new(2);
+
     fn id(index: u64) -> LogId {
         LogId::new(openraft::alias::CommittedLeaderIdOf::<TypeConfig>::new(1), index)
     }
 
     #[tokio::test(start_paused = true)]
-    async fn only_a_follower_that_has_just_forwarded_an_acquire_is_a_forwarder() {
-        let (forwarders, follower) = (Forwarders::default(), NodeId::new(2));
+    async fn a_follower_has_the_calls_that_it_has_just_forwarded() {
+        let forwarders = Forwarders::default();
         let heartbeat = Proposal::by_system(Command::Heartbeat { sessions: Vec::new() });
         let acquire = Proposal::by_system(Command::Acquire(Acquire {
             license: LicenseId::from_bytes([1; 16]),
@@ -104,26 +157,64 @@ mod tests {
             replaces: None,
             client: None,
         }));
-        forwarders.note(follower, std::slice::from_ref(&heartbeat));
-        assert!(!forwarders.includes(follower));
-        forwarders.note(follower, &[heartbeat, acquire]);
-        assert!(forwarders.includes(follower) && !forwarders.includes(NodeId::new(3)));
-        tokio::time::advance(FORWARDER_FOR).await;
-        assert!(!forwarders.includes(follower));
+        for (request, calls) in [
+            (Request::Facts, None),
+            (Request::ReadIndex, Some(Calls::Others)),
+            (Request::Propose(vec![heartbeat.clone()]), Some(Calls::Others)),
+            (Request::Propose(vec![heartbeat, acquire]), Some(Calls::Acquires)),
+        ] {
+            tokio::time::advance(CALLER_WAITS_FOR).await;
+            assert_eq!(forwarders.calls_at(FOLLOWER), None);
+            forwarders.note(FOLLOWER, &request);
+            assert_eq!(forwarders.calls_at(FOLLOWER), calls);
+        }
+        forwarders.note(FOLLOWER, &Request::ReadIndex);
+        assert_eq!(forwarders.calls_at(FOLLOWER), Some(Calls::Acquires));
+        assert_eq!(forwarders.calls_at(NodeId::new(3)), None);
+    }
+
+    /// The commits that the appends report. Each has one entry, and is built when it is taken.
+    async fn commits() -> (impl Stream<Item = Option<LogId>> + Unpin, Machine, Arc<Forwarders>) {
+        let machine = Machine::open(Arc::new(MemoryDisk::new().unwrap())).await.unwrap();
+        let (leader, forwarders) = (machine.clone(), Arc::<Forwarders>::default());
+        let appends = stream::iter(1..).map(move |index| Append {
+            vote: Vote::new_committed(1, 1),
+            prev_log_id: Some(id(index - 1)),
+            entries: vec![LogEntry::new_blank(id(index))],
+            leader_commit: leader.applied_id(),
+        });
+        let due = when_due(appends, machine.clone(), Arc::clone(&forwarders), FOLLOWER);
+        (Box::pin(due.map(|append| append.leader_commit)), machine, forwarders)
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_a_follower_that_commits_do_not_need_gets_a_pause() {
+        // What was applied when entry 1 was sent, and when it was acknowledged.
+        for (before, after, has_pause) in [(0, 1, true), (1, 3, true), (0, 0, false), (2, 2, false)] {
+            let ((mut commits, machine, _), begun) = (commits().await, Instant::now());
+            for applied in [before, after] {
+                machine.apply_offline(id(applied), Payload::Blank);
+                commits.next().await;
+            }
+            assert_eq!(begun.elapsed(), SPARE_PAUSE * u32::from(has_pause), "{before} {after}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_call_at_the_follower_ends_its_pause() {
+        let (mut commits, machine, forwarders) = commits().await;
+        commits.next().await;
+        machine.apply_offline(id(1), Payload::Blank);
+        for (asker, is_due) in [(NodeId::new(3), false), (FOLLOWER, true)] {
+            forwarders.note(asker, &Request::ReadIndex);
+            assert_eq!(commits.next().now_or_never().is_some(), is_due);
+        }
     }
 
     #[tokio::test(start_paused = true)]
     async fn an_append_reports_the_commit_of_the_one_before_unless_that_is_slow_or_not_awaited() {
-        let machine = Machine::open(Arc::new(MemoryDisk::new().unwrap())).await.unwrap();
-        let appends = stream::iter(1..).map(|index| Append {
-            vote: Vote::new_committed(1, 1),
-            prev_log_id: Some(id(index - 1)),
-            entries: vec![LogEntry::new_blank(id(index))],
-            leader_commit: machine.applied_id(),
-        });
-        let is_awaited = Cell::new(true);
-        let mut commits =
-            pin!(after_commits(appends, machine.clone(), || is_awaited.get()).map(|append| append.leader_commit));
+        let (mut commits, machine, forwarders) = commits().await;
+        forwarders.times().insert((FOLLOWER, Calls::Acquires), Instant::now());
         assert_eq!(commits.next().now_or_never(), Some(Some(None)));
 
         assert_eq!(commits.next().now_or_never(), None);
@@ -133,7 +224,7 @@ mod tests {
         let without_commit = timeout(COMMIT_WITHIN * 2, commits.next()).await;
         assert_eq!(without_commit, Ok(Some(Some(id(1)))));
 
-        is_awaited.set(false);
+        tokio::time::advance(CALLER_WAITS_FOR).await;
         assert_eq!(commits.next().now_or_never(), Some(Some(Some(id(1)))));
     }
 }

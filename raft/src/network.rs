@@ -20,7 +20,7 @@ use openraft::raft::{
 };
 use storage::snapshot::Snapshot as SnapshotFile;
 
-use crate::appends::{Append, after_commits};
+use crate::appends::{Append, when_due};
 use crate::link::{CallError, Link};
 use crate::machine::Machine;
 use crate::peers::Peers;
@@ -143,9 +143,8 @@ impl RaftNetworkV2<TypeConfig> for Client {
     where
         S: Stream<Item = Append> + OptionalSend + Unpin + 'static,
     {
-        let (peers, to) = (Arc::clone(&self.peers), self.to);
-        let is_awaited = move || peers.forwarders.includes(to);
-        let appends = Box::pin(after_commits(appends, self.machine.clone(), is_awaited));
+        let forwarders = Arc::clone(&self.peers.forwarders);
+        let appends = Box::pin(when_due(appends, self.machine.clone(), forwarders, self.to));
         stream_append_sequential(self, appends, option)
     }
 

@@ -47,7 +47,7 @@ pub(crate) struct Peers {
     pub fence: Fence,
     /// The configured addresses.
     pub discovery: Discovery,
-    pub forwarders: Forwarders,
+    pub forwarders: Arc<Forwarders>,
     /// The addresses that peers have announced.
     announced: Mutex<BTreeMap<NodeId, Arc<str>>>,
     seams: Seams,
@@ -99,7 +99,7 @@ impl Peers {
             me,
             fence,
             discovery,
-            forwarders: Forwarders::default(),
+            forwarders: Arc::default(),
             announced: Mutex::default(),
             seams,
             tls,

@@ -224,9 +224,7 @@ impl PeerPort {
             if self.is_set_back(peer, &request) {
                 return Err(io::Error::other(format!("node {peer} has lost entries")));
             }
-            if let Request::Propose(proposals) = &request {
-                self.peers.forwarders.note(peer, proposals);
-            }
+            self.peers.forwarders.note(peer, &request);
             let answer = self.handle(request, &mut receiving).await?;
             let wall = self.peers.wall(cluster_time);
             let reply = Reply {
