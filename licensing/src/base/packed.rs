@@ -41,7 +41,12 @@ impl<K: Copy + Ord, V> Packed<K, V> {
         self.len
     }
 
+    #[inline]
     pub(crate) fn get(&self, key: K) -> Option<&V> {
+        // Each seat call looks into many tables that are empty for most vendors.
+        if self.len == 0 {
+            return None;
+        }
         let (chunk, at) = self.find(key).ok()?;
         Some(&self.chunks[chunk].entries[at].1)
     }
