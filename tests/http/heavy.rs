@@ -112,14 +112,18 @@ async fn trials_that_have_their_share_are_named_with_the_way_on() {
 #[tokio::test]
 async fn small_licenses_that_fill_the_room_together_are_not_blamed() {
     let server = with_room(600).await;
-    let customer = server.sell(json!({"seats": 3})).await.customer;
+    let sold = server.sell(json!({"seats": 3})).await;
+    let customer = server.as_customer(&sold).await;
     for number in 0..600 {
-        let license = server.post("/licenses", json!({"plan": "pro", "customer": customer}));
+        let license = server.post("/licenses", json!({"plan": "pro", "customer": sold.customer}));
         let key = text(&license.await.expect(201)["license_key"]);
         for machine in 0..3 {
             let answer = server.acquire(&key, &format!("machine-{machine}")).await;
             if answer.status != 200 {
                 answer.problem(503, "MEMORY_FULL");
+                customer("PUT", "rules", many_hosts(0))
+                    .await
+                    .problem(503, "MEMORY_FULL");
                 assert!(number > 50 && !server.warnings().await.contains("lic_"), "{number}");
                 return;
             }

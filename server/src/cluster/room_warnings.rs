@@ -19,7 +19,7 @@ fn room(Space { size, stored, .. }: Space) -> Option<String> {
     (stored > size / 4 * 3).then(|| {
         format!(
             "This node stores as much as {} sessions and has room for {}. The licenses with the most for their seats are \
-             limited first. Give the nodes more memory.",
+             limited first. Give the nodes more memory, or raise limits.sessions_stored_max if it is set.",
             stored / SESSION_BYTES,
             size / SESSION_BYTES
         )

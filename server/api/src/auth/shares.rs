@@ -111,8 +111,11 @@ impl Api {
             Some((units(weight), lacking))
         };
         match self.cluster().ledger(look) {
-            Some((_, Some((_, room)))) if room.is_small && room.left == 0 => Err(ProposeError::MemoryFull.into()),
-            Some((_, Some((license, _)))) if !self.cluster().is_memory_full() => {
+            // A full cluster refuses the proposal by itself.
+            Some((_, Some((license, room)))) if !self.cluster().is_memory_full() => {
+                if room.is_small && room.left == 0 {
+                    return Err(ProposeError::MemoryFull.into());
+                }
                 let problem = "This license has its share of the server's memory.";
                 Err(self.limited(Subject::License(license), Limit::Memory, problem, ROOM_FREE_IN))
             }

@@ -35,7 +35,7 @@ impl From<ProposeError> for ApiError {
             ProposeError::MemoryFull => Self::new(
                 Code::MemoryFull,
                 "The license server's memory is nearly full, so it stores nothing new. Try again later, or ask its \
-                 operator to give it more memory.",
+                 operator, who finds the cause with `usher status`.",
             )
             .retry_after(Span::from_secs(30)),
             ProposeError::ShuttingDown => Self::new(
