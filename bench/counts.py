@@ -30,9 +30,11 @@ WIDTH = 32
 CALLS = 24 * WIDTH
 # Ticks and idle workers add a little, and more on a slow machine.
 TOLERANCE = 0.04
-# What they add to a small count: allocations, and instructions or bytes. Random hashes also decide how many bytes an
-# index moves.
-FEW, SOME = 1, 500
+# What they add to a small count: allocations, and instructions or bytes.
+FEW, SOME = 1, 200
+# The place of a new entry in an index depends on hashes with a random key, so these copies are a separate count.
+MOVED, MOVED_TOLERANCE = "moved bytes in indexes", 0.2
+INDEX = re.compile(r"packed::Packed|by_hash::|session_index::|activation::state::Index::")
 
 # With `prctl`, rustix finds the kernel's code for clocks, which valgrind has unmapped. Without, it asks valgrind.
 WITHOUT_PRCTL = ["strace", "-Df", "--output=/dev/null", "--seccomp-bpf", "--trace=prctl", "--inject=prctl:error=EINVAL"]
@@ -102,10 +104,14 @@ def copied_until(usher: Path, last: str) -> dict[str, Counter[str]]:
     with under_valgrind(usher, *options) as (node, admin):
         next(call for call in steps(node, admin) if call == last)
         node.stop()
-        copied: dict[str, Counter[str]] = {"copied bytes": Counter(), "copied bytes in apply": Counter()}
+        copied: dict[str, Counter[str]] = {name: Counter() for name in ("copied bytes", "copied bytes in apply", MOVED)}
         for size, stack in read_copies(node.home / "copies"):
-            if not any(map(TIMED.search, stack)):
-                origin = next((function for function in stack if not GENERAL.match(function)), stack[-1])
+            if any(map(TIMED.search, stack)):
+                continue
+            origin = next((function for function in stack if not GENERAL.match(function)), stack[-1])
+            if INDEX.search(origin):
+                copied[MOVED][origin] += size
+            else:
                 copied["copied bytes"][origin] += size
                 copied["copied bytes in apply"][origin] += size * (APPLY in stack)
         return copied
@@ -150,7 +156,8 @@ def main() -> None:
         print(f"\n{call.upper():28}{'NOW':>12}{'BEFORE':>12}{'RATIO':>8}")
         for name, amount in own.items():
             former = before[call].get(name, 0)
-            is_same = abs(amount - former) <= max(former * TOLERANCE, FEW if "allocations" in name else SOME)
+            tolerance = MOVED_TOLERANCE if name == MOVED else TOLERANCE
+            is_same = abs(amount - former) <= max(former * tolerance, FEW if "allocations" in name else SOME)
             differs |= not is_same
             ratio = f"{amount / former:.2f}" if former else "-"
             print(f"{name:28}{amount:12,.1f}{former:12,.1f}{ratio:>8}{'' if is_same else '  differs'}")
