@@ -13,9 +13,12 @@ bench-webhooks: network-namespace selling-tools release-tools ## Measure acquire
 	$(RELEASE)
 	$(ISOLATED) $(PYTHON) -m tests.selling.burst $(TARGET)/release/usher $(call options,webhooks=WEBHOOKS rounds=ROUNDS)
 
-bench: $(VENV)/.installed release-tools ## Benchmark a release build: see docs/internals/measuring.md
+bench: $(KIT) release-tools ## Benchmark a release build: see docs/internals/measuring.md
 	$(RELEASE)
 	bash bench/measure.sh
+
+figures: $(KIT) ## Write the tables of the README and the evidence page from what benchmarks stored with RECORD=1
+	$(PYTHON) bench/publish.py
 
 peers-tools:
 	@$(if $(findstring classic,$(or $(SYSTEMS),classic)),$(NEED) redis-server=redis-server $(if $(shell command -v initdb),,postgresql))

@@ -24,6 +24,7 @@ from typing import Any
 
 from stalls import Stalls
 from usher_kit import Cluster, Member, cluster_on_disk, command, environment, expect, until
+from usher_kit.figures import origin_of, record
 
 INTERVAL = 300
 # The longest load whose history has slots of 2 s.
@@ -230,6 +231,7 @@ def main() -> None:
     parser.add_argument("--out", type=Path)
     arguments = parser.parse_args()
     usher = arguments.usher.resolve()
+    origin = origin_of(usher)
     parts = {
         "live": arguments.sessions and partial(live, sessions=arguments.sessions, seconds=arguments.seconds),
         "ends": arguments.ends and partial(ends, count=arguments.ends),
@@ -244,6 +246,9 @@ def main() -> None:
                 print(json.dumps({"build": str(build), name: own[name]}), flush=True)
                 if arguments.out:
                     arguments.out.write_text(json.dumps(figures, indent=2) + "\n")
+        if build is usher and all(parts.values()):
+            errors = own["live"]["heartbeats_unanswered"] + sum(own["ends"]["errors"].values())
+            record("bench-many", origin, own, errors)
 
 
 if __name__ == "__main__":

@@ -17,7 +17,7 @@ usher=${USHER:-${CARGO_TARGET_DIR:-target}/release/usher}
 export LC_ALL=C
 unset "${!USHER_@}"
 python=.venv/bin/python
-test -x $python || make --no-print-directory .venv/.installed
+test -x $python || { echo "$python does not exist: run \`make bench\`" >&2 && exit 1; }
 test -x "$usher" || { echo "$usher does not exist: run \`cargo build --release --package usher\`, or set USHER to another binary" >&2 && exit 1; }
 # Not in /tmp, which may be in memory: the nodes must write to a disk.
 facts=$(mktemp -d -p "${TMPDIR:-/var/tmp}")
@@ -43,6 +43,9 @@ print(demo.get(name) or ",".join(node[name] for node in demo["nodes"]))' "$facts
 load() { USHER_URL=$urls USHER_LICENSE_KEY=$license_key "$usher" bench "$@" -o json; }
 kill_leaders() { "$usher" bench failover --demo "$facts/demo.out" --kills "$1" -o json; }
 
+$python -c 'import json, pathlib, sys, usher_kit.figures as figures
+print(json.dumps(figures.origin_of(pathlib.Path(sys.argv[1]))))' "$usher" > "$facts/origin.json"
+
 echo "Starting three nodes …" >&2
 "$usher" demo --detach -o json --data "$facts/demo" > "$facts/demo.out"
 license_key=$(demo bulk_license_key)
@@ -60,6 +63,7 @@ $python sdk/python/bench/verify.py --rounds "$ROUNDS" > "$facts/verify"
 "$usher" --version > "$facts/version"
 $python - "$facts" "$OUT" <<'PYTHON'
 import json, os, pathlib, re, sys
+from usher_kit.figures import record
 
 facts, out = pathlib.Path(sys.argv[1]), sys.argv[2]
 read = lambda name: json.loads((facts / name).read_text())
@@ -108,4 +112,10 @@ print(f"the SDK verifies      in {verify[0][1]} µs (median), p99 {verify[0][2]}
 if out:
     pathlib.Path(out).parent.mkdir(parents=True, exist_ok=True)
     pathlib.Path(out).write_text(json.dumps(figures, indent=2, ensure_ascii=False) + "\n")
+
+most = max(figures["seats"], key=lambda run: run["clients"])
+p99 = {kind: most["calls"][kind]["p99_ms"] for kind in ("acquire", "heartbeat")}
+published = {"kills": len(failover["kills"]), "silent_ms": silent, "lost": lost}
+published["most_clients"] = {"clients": most["clients"], "p99_ms": p99}
+record("bench", read("origin.json"), published, sum(most["errors"].values()))
 PYTHON

@@ -19,9 +19,10 @@ from typing import Any
 from needs import Needs, prepare
 from processes import clean_environment, cpu_seconds
 from report import machine, summary, table, versions
-from settings import Settings, seconds
+from settings import SYSTEMS, Settings, seconds
 from systems import start
 from usher_kit import Failed
+from usher_kit.figures import origin_of, record
 
 # The longest time that a load needs to connect and to stop.
 LOAD_EXTRA_SECONDS = 60.0
@@ -74,6 +75,7 @@ def main() -> int:
     # Processes are then stopped in order, as after Ctrl-C.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     settings = Settings.of_environment()
+    origin = origin_of(settings.usher)
     needs = prepare(settings)
     try:
         rounds = compare(settings, needs)
@@ -99,6 +101,10 @@ def main() -> int:
         out = Path(settings.out)
         out.parent.mkdir(parents=True, exist_ok=True)
         out.write_text(json.dumps(figures, indent=2, ensure_ascii=False) + "\n", encoding="utf-8")
+    if set(SYSTEMS) <= set(rows):
+        published = {name: rows[name] for name in SYSTEMS}
+        load = {"clients": settings.clients, "rounds": settings.rounds, "duration": settings.duration}
+        record("bench-peers", origin, {"load": load, **published}, sum(row["errors"] for row in published.values()))
     return 0
 
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 
-from usher_kit import REPOSITORY
+from usher_kit import REPOSITORY, try_command
 from usher_kit.manual import Mention, read
 
 from .asvs import wrong_assessment
@@ -22,3 +23,8 @@ def test_every_link_leads_to_a_file_and_a_heading() -> None:
 
 def test_the_security_assessment_is_complete_and_names_existing_tests() -> None:
     assert wrong_assessment(REPOSITORY) == []
+
+
+def test_the_tables_of_measurements_are_those_that_the_benchmarks_recorded() -> None:
+    checked = try_command(sys.executable, REPOSITORY / "bench/publish.py", "--check")
+    assert checked.returncode == 0, checked.stderr

@@ -1,0 +1,151 @@
+"""Writes the manual's tables of measurements from figures.json.
+
+    .venv/bin/python bench/publish.py [--check]
+
+With `--check` it changes nothing, and exits with 1 if a table differs.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections.abc import Iterator
+
+from usher_kit import REPOSITORY, Json
+from usher_kit.figures import FIGURES
+
+BEGIN = "<!-- Written by `make figures` from bench/figures.json. -->\n"
+END = "<!-- End of the generated part. -->\n"
+
+PEERS = {
+    "usher": "usher: 3 nodes, written to 2 disks, signed, with audit log",
+    "etcd": "etcd: 3 nodes, written to 2 disks",
+    "classic": "FastAPI, Redis and PostgreSQL, one of each",
+    "floor": "axum that parses and signs, and stores nothing",
+    "usher-spread": "usher, with clients on all three nodes",
+    "etcd-spread": "etcd, with clients on all three nodes",
+}
+
+Row = tuple[str, ...]
+
+
+def number(value: float) -> str:
+    """At most three significant digits, because no measurement is more exact."""
+    rounded = float(f"{value:.3g}")
+    return f"{rounded:,.0f}" if rounded >= 100 else f"{value:.0f}" if rounded >= 10 else f"{value:.1f}"
+
+
+def table(head: Row, rows: list[Row]) -> str:
+    lines = [f"| {' | '.join(row)} |\n" for row in (head, *rows)]
+    return "".join([lines[0], "|---" * len(head) + "|\n", *lines[1:]])
+
+
+def origin(runs: list[Json]) -> str:
+    described = dict.fromkeys(f"{run['build']} build of {run['commit']} on {run['machine']}" for run in runs)
+    return f"\nMeasured with the {', and the '.join(described)}.\n"
+
+
+def memory(many: Json) -> str:
+    return f"{number(max(many['live']['resident_bytes']) / 2**20)} MiB per node"
+
+
+def headlines(figures: Json) -> str:
+    seats, many, peers = (figures[name]["results"] for name in ("bench", "bench-many", "bench-peers"))
+    rows: list[Row] = [
+        (
+            "Seat calls per second, mostly heartbeats, each signed and on two disks",
+            f"{number(peers['usher']['rate'])}, which is {peers['etcd']['usher_ratio']:.1f} times etcd",
+        ),
+        (
+            "Time without an answer after the leader is killed",
+            f"{seats['silent_ms']['p99'] / 1000:.1f} s (p99); {seats['lost']} confirmed calls lost",
+        ),
+        (f"Memory for {many['live']['sessions']:,} live sessions", memory(many)),
+    ]
+    return table(("measure", "result"), rows)
+
+
+def seat_rows(seats: Json) -> Iterator[Row]:
+    silent, p99 = seats["silent_ms"], seats["most_clients"]["p99_ms"]
+    yield (
+        f"Leader killed {seats['kills']} times under 64 clients: time without an answer",
+        f"p50 {number(silent['p50'])} ms, p99 {number(silent['p99'])} ms; {seats['lost']} sessions and confirmed calls lost",
+    )
+    yield (
+        f"Seat calls of {seats['most_clients']['clients']:,} clients without pauses, which saturate the cluster",
+        f"acquire p99 {number(p99['acquire'])} ms, heartbeat p99 {number(p99['heartbeat'])} ms",
+    )
+
+
+def many_rows(many: Json) -> Iterator[Row]:
+    live, ends = many["live"], many["ends"]
+    beats, acquires = live["heartbeat_p99_ms"], ends["acquire_p99_ms"]
+    snapshot = ", with a snapshot among them" if beats["includes_snapshot"] else ""
+    yield (
+        f"{live['sessions']:,} live sessions with machine marks and host names",
+        f"{memory(many)}; acquired at {number(live['acquired_per_second'])} per second, by clients on all nodes",
+    )
+    yield (
+        "Their heartbeats, every 300 s",
+        f"{live['sessions_lost']} sessions lost; {live['heartbeats_late']:,} of {live['heartbeats_kept']:,} heartbeats late. "
+        f"The p99 of {len(beats['each'])} intervals of {beats['slot'] / 1000:g} s{snapshot}: "
+        f"median {number(beats['median'])} ms, at most {number(beats['longest'])} ms, {sum(p99 > 50 for p99 in beats['each'])} above 50 ms",
+    )
+    yield (
+        "Restart of one of these nodes",
+        f"ready after {number(live['restart_seconds'])} s; after the loss of its disk {number(live['empty_node_whole_seconds'])} s",
+    )
+    yield "Heartbeats in batches, without tokens", f"{number(ends['beats_per_second'])} per second"
+    yield (
+        f"{ends['sessions']:,} sessions expire within a second",
+        f"99 % have ended after {number(ends['gone_in_seconds'])} s; acquire p99 {number(acquires['ending']['median'])} ms "
+        f"in the meantime, {number(acquires['calm']['median'])} ms otherwise (medians of the intervals)",
+    )
+
+
+def measurements(figures: Json) -> str:
+    parts = {"bench": seat_rows, "bench-many": many_rows}
+    rows: list[Row] = [(*row, f"`make {name}`") for name, of in parts.items() for row in of(figures[name]["results"])]
+    return table(("", "result", "command"), rows) + origin([figures[name] for name in parts])
+
+
+def comparison(figures: Json) -> str:
+    run = figures["bench-peers"]
+
+    def row(name: str) -> Row:
+        system = run["results"][name]
+        acquire = system["calls"]["acquire"]
+        return (
+            PEERS[name],
+            f"{number(system['rate'])} ({number(system['rate_min'])} to {number(system['rate_max'])})",
+            f"{number(acquire['p50_ms'])}, {number(acquire['p99_ms'])} ms",
+            f"{number(system['cpu_us_per_call']['system'])} µs",
+            "" if name == "usher" else f"{system['usher_ratio']:.2f}",
+        )
+
+    head = ("", "calls per second", "acquire p50, p99", "CPU per call", "first row's calls ÷ its calls")
+    load = "All figures are medians of {rounds} rounds of {duration} with {clients} clients.\n"
+    return table(head, list(map(row, PEERS))) + origin([run]) + load.format_map(run["results"]["load"])
+
+
+PAGES = {"README.md": [headlines], "docs/internals/evidence.md": [measurements, comparison]}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--check", action="store_true", help="fail if a table differs, and change nothing")
+    checks, figures = parser.parse_args().check, json.loads(FIGURES.read_text(encoding="utf-8"))
+    for name, tables in PAGES.items():
+        before = (REPOSITORY / name).read_text(encoding="utf-8")
+        text, *parts = before.split(BEGIN)
+        for write, part in zip(tables, parts, strict=True):
+            text += f"{BEGIN}\n{write(figures)}\n{part[part.index(END) :]}"
+        if not checks:
+            (REPOSITORY / name).write_text(text, encoding="utf-8")
+        elif text != before:
+            sys.exit(f"{name} differs from bench/figures.json. Run `make figures`.")
+
+
+if __name__ == "__main__":
+    main()
