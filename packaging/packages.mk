@@ -50,7 +50,7 @@ bundle: bundle-tools packages ## Pack the packages, docs and wheels into one sig
 
 installer-test: $(KIT)
 	@$(NEED) openssh-client=ssh-keygen
-	$(PYTHON) -m pytest --quiet --noconftest tests/install/test_installer.py
+	$(PYTHON) -m pytest --quiet --noconftest tests/install/test_installer.py tests/install/test_wheels.py
 
 # The license texts of the console's libraries are in node_modules.
 packaged-binary: $(if $(BINARY),web-ui/node_modules/.installed,web-docs)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Packs the packages in DIST and all else that a site needs into one archive in DIST/bundle, signed by the SSH key KEY.
 #
-# PYTHON has pip. WHEEL_PYTHONS and WHEEL_PLATFORMS say for which systems it downloads the SDK's dependencies.
+# PYTHON has pip and packaging. WHEEL_PYTHONS and WHEEL_PLATFORMS say for which systems it downloads the SDK's dependencies.
 set -euo pipefail
 umask 022
 [ $# -ge 2 ] || { echo "usage: $0 DIST NAME [KEY]" >&2; exit 64; }
@@ -25,13 +25,9 @@ find "$dist" -maxdepth 1 -type f -name 'usher-c-*' -exec install -D -m 644 --tar
 install -D --target-directory "$root/scripts" "$repository/packaging/scripts/verify_audit.py"
 "$PYTHON" "$here/../notices.py" > "$root/THIRD-PARTY-LICENSES"
 
-for python in $WHEEL_PYTHONS; do
-    for platform in $WHEEL_PLATFORMS; do
-        # pip evaluates conditions for the Python that it runs on, so it misses what only older ones need.
-        "$PYTHON" -m pip download --quiet --disable-pip-version-check --dest "$root/wheels" --only-binary :all: \
-            --python-version "$python" --platform "$platform" "$dist"/*.whl typing-extensions
-    done
-done
+read -ra pythons <<< "$WHEEL_PYTHONS"
+read -ra platforms <<< "$WHEEL_PLATFORMS"
+"$PYTHON" "$here/wheels.py" "$dist"/*.whl "$root/wheels" --pythons "${pythons[@]}" --platforms "${platforms[@]}"
 
 tar --create --sort=name --owner=0 --group=0 --mode=u=rwX,go=rX --mtime="@${SOURCE_DATE_EPOCH:-0}" \
     --directory "$work" --file "$out/$name.tar" "$name"
