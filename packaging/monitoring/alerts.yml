@@ -391,7 +391,9 @@ groups:
 
       - alert: UsherManyRefusals
         expr: |
-          sum by (job) (rate(usher_acquires_total{result=~".*_LIMIT_REACHED|LICENSE_.*|SEAT_NOT_ASSIGNED|RATE_LIMITED"}[15m]))
+          sum by (job) (rate(usher_acquires_total{
+            result=~".*_LIMIT_REACHED|LICENSE_.*|USE_.*|SEAT_NOT_ASSIGNED|DENIED_BY_RULE|QUEUE_FULL|UPDATES_ENDED|MOVES_USED_UP|FINGERPRINT_NOT_ALLOWED|WRONG_PRODUCT|RATE_LIMITED"
+          }[15m]))
           / sum by (job) (rate(usher_acquires_total[15m])) > 0.2
         for: 30m
         labels:

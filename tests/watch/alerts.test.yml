@@ -458,7 +458,15 @@ tests:
     input_series:
       - {series: 'usher_acquires_total{job="bad",result="granted"}', values: 0+79x40}
       - {series: 'usher_acquires_total{job="good",result="granted"}', values: 0+81x40}
-      - {series: 'usher_acquires_total{job="bad",result="SEAT_LIMIT_REACHED"}', values: 0+21x40}
+      - {series: 'usher_acquires_total{job="bad",result="SEAT_LIMIT_REACHED"}', values: 0+13x40}
+      - {series: 'usher_acquires_total{job="bad",result="DENIED_BY_RULE"}', values: 0+1x40}
+      - {series: 'usher_acquires_total{job="bad",result="QUEUE_FULL"}', values: 0+1x40}
+      - {series: 'usher_acquires_total{job="bad",result="USE_TOO_LARGE"}', values: 0+1x40}
+      - {series: 'usher_acquires_total{job="bad",result="USE_REQUIRED"}', values: 0+1x40}
+      - {series: 'usher_acquires_total{job="bad",result="UPDATES_ENDED"}', values: 0+1x40}
+      - {series: 'usher_acquires_total{job="bad",result="MOVES_USED_UP"}', values: 0+1x40}
+      - {series: 'usher_acquires_total{job="bad",result="FINGERPRINT_NOT_ALLOWED"}', values: 0+1x40}
+      - {series: 'usher_acquires_total{job="bad",result="WRONG_PRODUCT"}', values: 0+1x40}
       - {series: 'usher_acquires_total{job="good",result="SEAT_LIMIT_REACHED"}', values: 0+19x40}
     promql_expr_test:
       - expr: *firing
