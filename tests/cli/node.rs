@@ -92,6 +92,15 @@ impl Node {
         self.seat_call(reqwest::Method::POST, "acquire", &body)
     }
 
+    /// The answer to an acquire that states when its application was released.
+    pub(crate) fn ask_for_seat_of_build(&self, license_key: &str, released: &str) -> Value {
+        let url = format!("{}/api/v1/licenses/acquire", self.url("127.0.0.1"));
+        let request = self.client().build().unwrap().post(url);
+        let request = request.header("Usher-Protocol", "2").header("Usher-Released", released);
+        let request = request.json(&serde_json::json!({"license_key": license_key, "hardware_id": "one-laptop"}));
+        now(async move { request.send().await?.json().await }).unwrap()
+    }
+
     /// The answer to a call of an application.
     pub(crate) fn seat_call(&self, method: reqwest::Method, name: &str, body: &Value) -> Option<Value> {
         let url = format!("{}/api/v1/licenses/{name}", self.url("127.0.0.1"));

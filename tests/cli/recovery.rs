@@ -170,6 +170,10 @@ fn a_cluster_continues_from_one_survivor_and_the_others_stay_out() {
     three
         .ask(0, &format!("license reinstate {}", three.license))
         .expect_code(0);
+    let without_updates = format!("license update {} --updates-until 2020-01-01", three.license);
+    three.ask(0, &without_updates).expect_code(0);
+    let problem = three.nodes[0].ask_for_seat_of_build(&three.key, "2025-01-01");
+    assert_eq!(problem["code"], "RECENTLY_RESTORED");
     for lost in [1, 2] {
         refused(&server(&three.nodes[lost]), 1, "recovered without this node");
         three.join(lost, 0, "");

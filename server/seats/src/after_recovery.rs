@@ -1,7 +1,7 @@
 //! Refusals in the first day after a restore or recovery, and of a cluster that may have lost all its data.
 //!
 //! SDKs take a refusal that concerns the license as final: they stop and delete their offline token. The ledger may have lost
-//! a purchase, an extension or an assignment, so for a day such a refusal is answered as a temporary failure.
+//! a purchase, a renewal or an assignment, so for a day such a refusal is answered as a temporary failure.
 
 use licensing::ledger::Ledger;
 use licensing::time::Span;
@@ -15,7 +15,7 @@ const ASK_AGAIN_AFTER: Span = Span::from_secs(60);
 /// Replaces a final refusal with a temporary one while the operator may still repeat lost changes.
 pub(crate) fn soften(api: &Api, error: ApiError) -> ApiError {
     let code = error.code();
-    let is_final = code.name().starts_with("LICENSE_") || matches!(code, Code::SeatNotAssigned | Code::DeniedByRule);
+    let is_final = code.name().starts_with("LICENSE_") || matches!(code, Code::SeatNotAssigned | Code::DeniedByRule | Code::UpdatesEnded);
     if !is_final || api.cluster().ledger(Ledger::unsettled_until).is_none() {
         return error;
     }
