@@ -159,7 +159,7 @@ struct Connect {
     #[arg(long, value_name = "EMAIL")]
     reply_to: Option<String>,
 
-    /// The URL at which customers reach usher, for links [default: the first node's]
+    /// The URL at which customers reach usher, for links [default: the public address in the settings, or else the first node's]
     #[arg(long, value_name = "URL")]
     public_url: Option<String>,
 }

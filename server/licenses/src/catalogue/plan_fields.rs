@@ -154,7 +154,7 @@ const ACTIVATIONS: &str = "Activations and trials";
 const OFFLINE_MODES: &[(&str, &str)] = &[
     ("strict", "No offline grace; more copies than seats run only until an ended session's next heartbeat"),
     ("lenient", "The client has offline grace, but its seat is freed; there are never more live sessions than seats"),
-    ("reserved", "The client has offline grace and keeps its seat; more copies than seats run only if a person ends a session"),
+    ("reserved", "The client has offline grace and keeps its seat; more copies than seats run if a person ends a session or restores a released token"),
 ];
 
 #[rustfmt::skip]

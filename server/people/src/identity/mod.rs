@@ -1,7 +1,7 @@
 //! Authentication of people: passwords, second factors and identity providers.
 //!
-//! The stored data is useless without the cluster's lookup key, which is in each node's key file and never in the log,
-//! a checkpoint or a backup. Passwords are hashed with a key derived from it, and the secrets of second factors and
+//! The stored data is useless without the cluster's lookup key, which is in each node's key file and among the keys of a backup,
+//! but never in the log or a checkpoint. Passwords are hashed with a key derived from it, and the secrets of second factors and
 //! identity providers are encrypted with other derived keys.
 //!
 //! Reading order for providers: `jwt` (verifies a token), `key_set` (the provider's keys), `cached` and `http_client`
