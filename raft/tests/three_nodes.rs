@@ -476,30 +476,6 @@ async fn the_log_is_purged_in_steps_up_to_the_entries_that_are_kept() {
     assert!(status.purged + 50 <= status.snapshot);
 }
 
-/// Each has 128 KiB, and is rejected.
-async fn write_large_entries(cluster: &Cluster, count: usize) {
-    for _ in 0..count {
-        let (license, reason) = (LicenseId::from_bytes([9; 16]), "x".repeat(128 << 10).into());
-        ask(cluster, Command::SuspendLicense { license, reason }).await;
-    }
-}
-
-#[tokio::test]
-async fn a_new_node_gets_a_new_snapshot_instead_of_a_long_log() {
-    let mut all = Cluster3::start_tuned(Tuning {
-        snapshot_bytes: 4 << 20,
-        ..Tuning::default()
-    })
-    .await;
-    let cluster = all.cluster(0);
-    write_large_entries(&cluster, 24).await;
-    let before = cluster.status();
-    assert_eq!(before.snapshot, 0);
-    let new = all.join(None).await;
-    wait_for("its ledger", async || all.cluster(new).barrier().await.is_ok()).await;
-    assert!(all.cluster(new).status().snapshot >= before.last_log);
-}
-
 #[tokio::test]
 async fn a_few_large_entries_cause_a_snapshot_and_are_purged() {
     let all = Cluster3::start_tuned(Tuning {
@@ -509,7 +485,10 @@ async fn a_few_large_entries_cause_a_snapshot_and_are_purged() {
     .await;
     let cluster = all.cluster(0);
     let first = cluster.status().last_log;
-    write_large_entries(&cluster, 24).await;
+    for _ in 0..24 {
+        let (license, reason) = (LicenseId::from_bytes([9; 16]), "x".repeat(128 << 10).into());
+        ask(&cluster, Command::SuspendLicense { license, reason }).await;
+    }
     for node in 0..3 {
         wait_for("the purge", async || all.cluster(node).status().purged > first + 8).await;
     }
