@@ -111,7 +111,7 @@ impl Api {
             Some((units(weight), lacking))
         };
         match self.cluster().ledger(look) {
-            // A full cluster refuses the proposal by itself.
+            // If the memory is full, `Cluster::propose` refuses.
             Some((_, Some((license, room)))) if !self.cluster().is_memory_full() => {
                 if room.is_small && room.left == 0 {
                     return Err(ProposeError::MemoryFull.into());
