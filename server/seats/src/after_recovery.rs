@@ -15,7 +15,8 @@ const ASK_AGAIN_AFTER: Span = Span::from_secs(60);
 /// Replaces a final refusal with a temporary one while the operator may still repeat lost changes.
 pub(crate) fn soften(api: &Api, error: ApiError) -> ApiError {
     let code = error.code();
-    let is_final = code.name().starts_with("LICENSE_") || matches!(code, Code::SeatNotAssigned | Code::DeniedByRule | Code::UpdatesEnded);
+    let is_final = code.name().starts_with("LICENSE_")
+        || matches!(code, Code::SeatNotAssigned | Code::DeniedByRule | Code::UpdatesEnded);
     if !is_final || api.cluster().ledger(Ledger::unsettled_until).is_none() {
         return error;
     }
