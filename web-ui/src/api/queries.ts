@@ -26,7 +26,7 @@ export type Summary = Schemas['Summary'];
 export type Order = Schemas['Order'];
 
 /** A sort key and its order. */
-export interface Sorted<Key extends string> {
+interface Sorted<Key extends string> {
   sort: Key;
   order: Order;
 }

@@ -8,7 +8,7 @@ export type RefusalView = Schemas['RefusalView'];
 export type Explanation = Schemas['Explanation'];
 export type Reason = Schemas['RefusalReason'];
 
-export interface RefusalFilter {
+interface RefusalFilter {
   license?: string;
   customer?: string;
   reason?: Reason;

@@ -281,7 +281,7 @@ const DROPPED: { [history: string]: string } = {
   usage: 'Hourly usage',
 };
 
-export const commandText = (name: string) => INFINITIVES[name] ?? name.replaceAll('_', ' ');
+const commandText = (name: string) => INFINITIVES[name] ?? name.replaceAll('_', ' ');
 
 export function recordText(record: Record): string {
   const command = record.command ?? '';

@@ -5,7 +5,7 @@ import type { Tone } from './tone';
 
 export type BilledLicense = Pick<License, 'billing' | 'expires_at' | 'status'>;
 
-export interface BillingText {
+interface BillingText {
   tone: Tone;
   /** Such as "Renews 26 Jan 2027". */
   text: string;

@@ -28,7 +28,7 @@ const FIELDS: { [field: string]: string } = {
   group: 'Group',
 };
 
-export interface ChangeText {
+interface ChangeText {
   name: string;
   /** Missing if the value before is not known. */
   before?: string;

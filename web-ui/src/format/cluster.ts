@@ -15,7 +15,7 @@ export const isFormerLeader = ({ tolerance, leader, node }: Cluster) => toleranc
 const isVoter = ({ role }: Node) => role === 'voter' || role === 'leader';
 
 /** The voters that the leader has not heard lately. */
-export const silentVoters = ({ nodes, leader }: Cluster): Node[] =>
+const silentVoters = ({ nodes, leader }: Cluster): Node[] =>
   nodes.filter((node) => isVoter(node) && node.id !== leader && (node.heard_ms_ago ?? Infinity) > SILENT_MS);
 
 export const nodeName = ({ nodes }: Cluster, id: number) => nodes.find((node) => node.id === id)?.name ?? `Node ${id}`;

@@ -2,7 +2,7 @@
 import { addressesIn } from './addresses';
 
 /** Removes what mail programs and documents add: line breaks, invisible characters, quotes, and other kinds of dashes. */
-export const cleaned = (text: string) =>
+const cleaned = (text: string) =>
   text
     .replace(/[\u200B-\u200D\u2060\uFEFF\u00AD]/g, '')
     .replace(/[\u2010-\u2015\u2212]/g, '-')

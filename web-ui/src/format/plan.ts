@@ -131,7 +131,7 @@ export function termText(field: string, value: unknown): string {
 }
 
 /** Who is affected by a change of a plan. */
-export interface Affected {
+interface Affected {
   licenses: number;
   /** Whether there are more licenses than were counted. */
   more: boolean;

@@ -3,7 +3,7 @@ import type { components } from '../api/schema';
 
 type Levels = components['schemas']['ServiceLevelsView'];
 
-export interface SuccessMetric {
+interface SuccessMetric {
   name: string;
   target: string;
   /** Missing if there were no calls. */

@@ -2,7 +2,7 @@
 import { useElementSize } from '@mantine/hooks';
 import { type ReactNode, useState } from 'react';
 
-export interface Legend {
+interface Legend {
   of: string;
   text: ReactNode;
 }

@@ -39,7 +39,7 @@ function Host({ session }: { session: Session }) {
 }
 
 /** Whether a heartbeat is overdue, with a margin for network delays. */
-export function isSilent({ beat_at, heartbeat_seconds, borrowed_until }: Session, now = Date.now()): boolean {
+function isSilent({ beat_at, heartbeat_seconds, borrowed_until }: Session, now = Date.now()): boolean {
   const silent = beat_at && !borrowed_until ? (now - Date.parse(beat_at)) / 1000 : 0;
   return silent > heartbeat_seconds * 1.2 + 2;
 }

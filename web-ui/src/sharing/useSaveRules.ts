@@ -3,7 +3,7 @@ import { api } from '../api/client';
 import type { Rules } from '../api/sharing';
 import { useSave } from '../api/useSave';
 
-export type RulesChange = Partial<Omit<Rules, 'version' | 'warnings'>>;
+type RulesChange = Partial<Omit<Rules, 'version' | 'warnings'>>;
 
 /** Saves a change of `base`. It fails with a conflict if another person has changed the rules since. */
 export function useSaveRules(license: string, base: Rules, onDone?: () => void) {

@@ -131,7 +131,7 @@ export function TableRow<T, Key extends string>(props: {
 
 // biome-ignore-end lint/a11y/noRedundantRoles: see above
 
-export function SelectAll<T>({ rows, selection }: { rows: T[]; selection: Selection<T> }) {
+function SelectAll<T>({ rows, selection }: { rows: T[]; selection: Selection<T> }) {
   const count = rows.filter((row) => selection.has(selection.id(row))).length;
   return (
     <input
@@ -240,7 +240,7 @@ export function PagedTable<T, Key extends string = string>(props: {
   );
 }
 
-export function LoadMore({ query }: { query: Omit<Pages<unknown>, 'data'> }) {
+function LoadMore({ query }: { query: Omit<Pages<unknown>, 'data'> }) {
   if (!query.hasNextPage) return null;
   return (
     <Center p="sm">
