@@ -116,7 +116,7 @@ impl Settings {
     }
 
     /// The key among the options.
-    pub(crate) fn key_option(&self) -> Option<Given> {
+    fn key_option(&self) -> Option<Given> {
         Given::option("license_key", self.options.license_key.as_deref().map(String::as_str))
     }
 

@@ -104,9 +104,8 @@ impl Keeper {
         let is_doubtful =
             has_changed || held.permit.has_ended_by(held.mark.reached_by(&now)) || held.mark.is_set_back(&now);
         let since_attempt = tried.map(|wall| (now.wall - wall).abs());
-        let is_entered = start.kept_key.is_some() && !start.is_just_entered;
         let is_due = is_doubtful
-            || is_entered
+            || start.kept_key.is_some()
             || schedule::is_due_at_start(held.permit.check_every(), held.age(&now), since_attempt);
         let mut keeper = Self::new(held.clone(), own.clone(), start);
         if is_due {
@@ -128,17 +127,15 @@ impl Keeper {
         self.held.permit.claims.is_trial
     }
 
-    /// Decides whether the seat starts from a stored permit. It is checked first if it does not allow that, or if its
-    /// key was just entered.
+    /// Decides whether the seat starts from a stored permit. It is checked first if it does not allow that.
     pub(crate) fn start(&mut self, start: &Start, exchange: &mut Exchange, shared: &Shared) -> Result<(), NotStarted> {
         let released = start.released;
-        let can_start = self.held.allow_start(released, &shared.clock.now()).is_ok();
-        if can_start && !start.is_just_entered {
+        if self.held.allow_start(released, &shared.clock.now()).is_ok() {
             return Ok(());
         }
         // A start that is refused has seen the time too. A file that is gone leaves the decision to the server.
         let _ = self.sync(&shared.clock);
-        if can_start || start.spare.is_some() {
+        if start.spare.is_some() {
             self.timeout = start.timeout.min(SPARE_AFTER_SECONDS);
         }
         let result = self.round(exchange, shared, PASS_OVER_SECONDS);
@@ -147,10 +144,6 @@ impl Keeper {
             Err(Failure::Ended(error)) => {
                 let has_key = !self.has_forgotten_key || self.source != KeySource::Kept;
                 (error.clone(), has_key && error.code() == ACTIVATION_ENDED)
-            }
-            Err(Failure::Left(error)) if can_start && Stop::of(&error).is_none() && !error.is_activation_lost() => {
-                warning!("The license key could not be checked. The earlier activation of this computer is used");
-                return Ok(());
             }
             Err(Failure::Left(error)) if error.is_refusal() => (error.clone(), Stop::of(&error).is_none()),
             result => match (self.held.allow_start(released, &shared.clock.now()), result) {
