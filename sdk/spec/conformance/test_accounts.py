@@ -105,14 +105,41 @@ def test_a_start_as_root_leaves_the_files_to_their_user(sdk: Sdk, machine: Machi
     assert list(home.rglob("permit-*.json"))
 
 
-def test_a_damaged_permit_is_named_and_restored(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+@pytest.mark.parametrize("kind", ["permit", "stopped"])
+@pytest.mark.parametrize(("size", "said"), [(100, "is damaged"), (0, "is empty")])
+def test_a_damaged_permit_is_named_and_restored(
+    sdk: Sdk, machine: Machine, activating: FakeUsher, kind: str, size: int, said: str
+) -> None:
     machine.run(sdk).acquire()
     machine.crash()
     (file,) = (machine.folder / "state").glob("permit-*.json")
-    file.write_bytes(bytes(file.stat().st_size))
+    file.rename(file.with_name(file.name.replace("permit", kind))).write_bytes(bytes(size))
     with activating.cut_off():
-        assert "is damaged" in machine.run_offline(sdk).error("acquire")["user_message"]
+        assert said in machine.run_offline(sdk).error("acquire")["user_message"]
     machine.run(sdk).acquire()
+    assert (file.stat().st_size > size, list(file.parent.glob("stopped-*"))) == (True, [])
+
+
+@pytest.mark.parametrize(("size", "said"), [(100, "is damaged"), (0, "is empty")])
+def test_a_damaged_permit_for_all_accounts_is_named(
+    sdk: Sdk, machine: Machine, activating: FakeUsher, size: int, said: str
+) -> None:
+    machine.options["product"] = "coditect"
+    machine.run(sdk, all_accounts="true").acquire()
+    (file,) = (machine.folder / "system").glob("permit-*.json")
+    file.write_bytes(bytes(size))
+    assert f"{file.parent} {said}" in account(machine, sdk, "ann").error("acquire")["user_message"]
+
+
+def test_a_file_that_was_emptied_for_a_stop_is_not_named(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
+    program = machine.run(sdk).acquire()
+    (file,) = (machine.folder / "state").glob("permit-*.json")
+    activating.refuse("LICENSE_SUSPENDED")
+    program.error("refresh")
+    machine.crash()
+    file.write_bytes(b"")
+    with activating.cut_off():
+        assert "is empty" not in machine.run_offline(sdk, product="another").error("acquire")["user_message"]
 
 
 def test_the_permit_of_another_account_is_named_and_kept(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:

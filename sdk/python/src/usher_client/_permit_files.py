@@ -76,8 +76,20 @@ class PermitFiles:
                         return "This computer was activated, but too much of its hardware has changed."
         if any(_is_forbidden(self._path(_VALID, name)) for name in _names(self._directory)):
             return f"An activation in {self._directory} belongs to another account, and cannot be read."
-        if any(_is_damaged(self._path(_VALID, name)) for name in _names(self._directory)):
-            return f"An activation in {self._directory} is damaged. The license server can restore it."
+        own = self._damage("the license server can restore it")
+        return own or (self._system._damage("an administrator can activate it again") if self._system else "")
+
+    def _damage(self, remedy: str) -> str:
+        """Describe a permit that has no intact file. A file that cannot be deleted is emptied, so it may have ended."""
+        found = [
+            {_condition(self._path(kind, name), kind) for kind in (_VALID, _STOPPED)}
+            for name in _names(self._directory)
+        ]
+        for damage in ("damaged", "empty"):
+            if any(damage in conditions and "intact" not in conditions for conditions in found):
+                return (
+                    f"An activation in {self._directory} is {damage}. Unless this computer was deactivated, {remedy}."
+                )
         return ""
 
     def add(self, permit: Permit, mark: Mark, key: str, code: Optional[str] = None) -> HeldPermit:
@@ -361,14 +373,15 @@ def _names(directory: Optional[Path]) -> List[str]:
     return sorted({name for kind, _, name in split if kind in (_VALID, _STOPPED)})
 
 
-def _is_damaged(path: Path) -> bool:
+def _condition(path: Path, kind: str) -> Optional[str]:
+    """Return `intact`, `damaged` or `empty`; None if the file cannot be read."""
     try:
-        _decoded(path, StateName(_VALID, "", "", ""))
+        _decoded(path, StateName(kind, "", "", ""))
     except OSError:
-        return False
+        return None
     except BROKEN:
-        return not is_empty(path)
-    return False
+        return "empty" if is_empty(path) else "damaged"
+    return "intact"
 
 
 def _usual_name(permit: Permit) -> str:

@@ -49,16 +49,40 @@ impl PermitFiles {
         if permits_in(&self.directory).chain(permits_in(&self.system)).any(was_own) {
             return Some("This computer was activated, but too much of its hardware has changed.".to_owned());
         }
-        let failures: Vec<_> = stems(&self.directory)
-            .filter_map(|stem| self.file(&stem).failure())
-            .collect();
-        let problem = if failures.contains(&ErrorKind::PermissionDenied) {
-            "belongs to another account, and cannot be read"
-        } else if failures.iter().any(|kind| *kind != ErrorKind::NotFound) {
-            "is damaged. The license server can restore it"
-        } else {
-            return None;
-        };
-        Some(format!("An activation in {} {problem}.", self.directory.display()))
+        if stems(&self.directory).any(|stem| self.file(&stem).failure() == Some(ErrorKind::PermissionDenied)) {
+            let directory = self.directory.display();
+            return Some(format!(
+                "An activation in {directory} belongs to another account, and cannot be read."
+            ));
+        }
+        damage(&self.directory, "the license server can restore it")
+            .or_else(|| damage(&self.system, "an administrator can activate it again"))
+    }
+}
+
+/// Describes a permit that has no intact file. A file that cannot be deleted is emptied, so it may have ended.
+fn damage(directory: &Path, remedy: &str) -> Option<String> {
+    let found: Vec<_> = stems(directory)
+        .map(|stem| [VALID, STOPPED].map(|kind| condition(directory, kind, &stem)))
+        .filter(|conditions| !conditions.contains(&Some("intact")))
+        .flatten()
+        .collect();
+    let damage = ["damaged", "empty"]
+        .into_iter()
+        .find(|damage| found.contains(&Some(damage)))?;
+    let directory = directory.display();
+    Some(format!(
+        "An activation in {directory} is {damage}. Unless this computer was deactivated, {remedy}."
+    ))
+}
+
+/// `intact`, `damaged` or `empty`; `None` if the file cannot be read.
+fn condition(directory: &Path, kind: &str, stem: &str) -> Option<&'static str> {
+    let path = directory.join(format!("{kind}-{stem}.json"));
+    match StateName::new([kind, "", "", ""]).read_at(&path) {
+        Ok(_) => Some("intact"),
+        Err(error) if error.raw_os_error().is_some() => None,
+        Err(_) if path.metadata().is_ok_and(|file| file.len() == 0) => Some("empty"),
+        Err(_) => Some("damaged"),
     }
 }
