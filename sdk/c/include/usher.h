@@ -18,7 +18,8 @@
  *
  * The library starts one thread for each seat. It never calls your code, installs no signal handlers, prints nothing
  * and never ends the program. From the first seat on, it stays in memory, so that a plug-in can be unloaded at any
- * time. In the child of a fork, inherited seats are idle; close them there, which releases nothing.
+ * time. In the child of a fork, inherited seats are idle; close them there, which releases nothing. On macOS,
+ * such a child uses neither the keychain nor the system's settings: give it ca_file and HTTPS_PROXY if it needs them.
  *
  * Later versions only add functions, options and JSON members. */
 #ifndef USHER_H

@@ -106,7 +106,7 @@ def test_a_forked_child_uses_the_proxy_that_its_parent_has_read(monkeypatch: pyt
     use_system_proxies(monkeypatch, {"https": "http://asked-again:3128"})
     monkeypatch.setattr("usher_client._network._first_process", 0)
     assert str(proxy_for(SERVER)) == "proxy:3128"
-    assert str(proxy_for(Server.parse("https://other.example"))) == "asked-again:3128"
+    assert str(proxy_for(Server.parse("https://other.example"))) == "proxy:3128"
 
 
 def test_a_socks_proxy_of_the_system_is_named(server: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:

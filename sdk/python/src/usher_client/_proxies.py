@@ -131,8 +131,9 @@ def _has_variable() -> bool:
 
 
 def _of_system(target: str) -> Optional[Dict[str, str]]:
-    if is_forked() and target in _system_proxies:
-        return _system_proxies[target]
+    if is_forked() and _system_proxies:
+        # The proxies are the same for all servers that are not exempt.
+        return _system_proxies.get(target, next(filter(None, _system_proxies.values()), {}))
     for system in ("registry", "macosx_sysconf"):
         if hasattr(urllib.request, f"getproxies_{system}"):
             is_exempt = getattr(urllib.request, f"proxy_bypass_{system}")(target)

@@ -14,6 +14,7 @@ use rustls::{CertificateError, ClientConfig, DigitallySignedStruct, RootCertStor
 use rustls_platform_verifier::Verifier;
 
 use crate::error::Error;
+use crate::system::is_forked_on_macos;
 use crate::variables::Variables;
 
 /// Variables that are meant for other programs. Their CAs are trusted in addition to the system's.
@@ -25,6 +26,9 @@ const LINUX_BUNDLES: [&str; 3] = [
     "/etc/pki/tls/certs/ca-bundle.crt",
     "/etc/ssl/ca-bundle.pem",
 ];
+
+/// The public CAs of macOS as a file. It has none of those that were added to the keychain.
+const MACOS_BUNDLE: &str = "/etc/ssl/cert.pem";
 
 pub(super) struct Tls {
     /// The only CAs to trust, instead of the system's.
@@ -70,7 +74,7 @@ impl Tls {
                 .ca
                 .iter()
                 .flat_map(|pem| CertificateDer::pem_slice_iter(pem.as_bytes()).flatten());
-            let system = self.system();
+            let system = self.system(is_forked_on_macos());
             return match Named::new(own.collect(), system.clone().ok()) {
                 Some(named) => Ok(Arc::new(named)),
                 None => system,
@@ -83,11 +87,19 @@ impl Tls {
         })?))
     }
 
-    fn system(&self) -> Result<Arc<dyn ServerCertVerifier>, Error> {
+    fn system(&self, is_forked: bool) -> Result<Arc<dyn ServerCertVerifier>, Error> {
         let more = self
             .additions
             .iter()
             .flat_map(|path| certificates(path).unwrap_or_default());
+        if is_forked {
+            let bundle = certificates(Path::new(MACOS_BUNDLE)).unwrap_or_default();
+            let none =
+                || Error::configuration("A forked process cannot use the keychain. Name a CA file in USHER_CACERT.");
+            return Ok(Arc::new(
+                Named::new(more.chain(bundle).collect(), None).ok_or_else(none)?,
+            ));
+        }
         let is_valid = |certificate: &CertificateDer<'_>| RootCertStore::empty().add(certificate.clone()).is_ok();
         let system = match more.filter(is_valid).collect::<Vec<_>>() {
             more if more.is_empty() => Verifier::new(provider()),
@@ -248,5 +260,32 @@ impl ServerCertVerifier for Named {
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         self.usual.supported_verify_schemes()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const CA: &str = "\
+-----BEGIN CERTIFICATE-----
+MIIBHTCB0KADAgECAgEBMAUGAytlcDANMQswCQYDVQQDDAJjYTAgFw0yNjEyMzEx
+OTMwNDlaGA8yMTI2MTIwNzE5MzA0OVowDTELMAkGA1UEAwwCY2EwKjAFBgMrZXAD
+IQALjJrsgmBlaGeVetEcOeSyjEEJWmlgAQxwqPcK1fS2taNTMFEwHQYDVR0OBBYE
+FDYFLM/UCyf1r/1OXt0WaQAPkQ+SMB8GA1UdIwQYMBaAFDYFLM/UCyf1r/1OXt0W
+aQAPkQ+SMA8GA1UdEwEB/wQFMAMBAf8wBQYDK2VwA0EARggeWaAanGLTqd/YLvV4
+OZ2h0SxMqOJ/cdj6FR2aVXl8i7HraqYo26D7yGFZizRfbg6f9cOwwELeuLkfL7eg
+Cw==
+-----END CERTIFICATE-----
+";
+
+    #[test]
+    fn a_forked_child_verifies_without_the_system() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, CA).unwrap();
+        let env = [("CURL_CA_BUNDLE".to_owned(), file.path().display().to_string())];
+        let tls = Tls::new(None, None, &env.into_iter().collect());
+        let is_own = |is_forked| format!("{:?}", tls.system(is_forked).unwrap()).starts_with("Named");
+        assert_eq!([is_own(false), is_own(true)], [false, true]);
     }
 }

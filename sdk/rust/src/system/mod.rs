@@ -1,6 +1,7 @@
 //! What only the operating system can answer. The only module with `unsafe`.
 #![allow(unsafe_code, reason = "system calls that the standard library does not offer")]
 
+mod fork;
 #[cfg(target_os = "macos")]
 mod macos;
 #[cfg(unix)]
@@ -8,18 +9,22 @@ mod unix;
 #[cfg(windows)]
 mod windows;
 
+pub(crate) use fork::{is_forked_on_macos, proxy_settings};
 #[cfg(target_os = "macos")]
-pub(crate) use macos::{boot_id, platform_ids, proxy_settings};
+use macos::proxy_settings as read_proxy_settings;
+#[cfg(target_os = "macos")]
+pub(crate) use macos::{boot_id, platform_ids};
 #[cfg(unix)]
 pub use unix::spawn;
 #[cfg(unix)]
 pub(crate) use unix::{hand_over, host_name, is_of_administrator, name, seconds_since_boot, user_name};
 #[cfg(windows)]
+use windows::proxy_settings as read_proxy_settings;
+#[cfg(windows)]
 pub use windows::spawn;
 #[cfg(windows)]
 pub(crate) use windows::{
-    boot_id, disk_descriptors, host_name, is_of_administrator, name, platform_ids, proxy_settings, seconds_since_boot,
-    user_name,
+    boot_id, disk_descriptors, host_name, is_of_administrator, name, platform_ids, seconds_since_boot, user_name,
 };
 
 #[cfg(unix)]
@@ -49,7 +54,7 @@ pub(crate) struct Adapter {
 }
 
 /// The proxies in the system's settings or in the environment.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct ProxySettings {
     pub(crate) http: Option<String>,
     pub(crate) https: Option<String>,
@@ -71,7 +76,7 @@ pub(crate) fn platform_ids() -> Option<PlatformIds> {
 }
 
 #[cfg(not(any(windows, target_os = "macos")))]
-pub(crate) fn proxy_settings() -> ProxySettings {
+fn read_proxy_settings() -> ProxySettings {
     ProxySettings::default()
 }
 

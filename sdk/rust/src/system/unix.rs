@@ -120,6 +120,8 @@ pub(crate) fn name() -> String {
 pub fn spawn(thread: Builder, work: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
     static PINNED: Once = Once::new();
     PINNED.call_once(pin);
+    // This records the process. The frameworks can also crash a child whose parent only had a second thread.
+    super::is_forked_on_macos();
     // SAFETY: both sets are initialised before use. The new thread inherits the mask, and the caller's is restored.
     unsafe {
         let (mut all, mut before) = (zeroed(), zeroed());
