@@ -17,6 +17,7 @@ import usher_client
 from tests.conftest import IS_WINDOWS, beat, calls, eventually, state_of
 from usher_client import State, StateChange
 from usher_client._clock import SystemClock
+from usher_client._log import log
 from usher_client._store import StateName, Store, default_directory
 from usher_client.testing import FakeUsher, ManualClock
 
@@ -388,7 +389,14 @@ def test_without_a_valid_directory_only_the_offline_restart_is_lost(
 ) -> None:
     with server.seat(state_dir=directory) as seat:
         assert seat.state is State.ACTIVE
-    assert caplog.text.count("USHER_STATE_DIR") == 1
+        assert b"USHER_STATE_DIR" in seat.warnings[0].encode("utf-8")
+    assert caplog.text.encode("utf-8").count(b"USHER_STATE_DIR") == 1
+
+
+def test_a_log_in_utf_8_can_have_any_path(caplog: pytest.LogCaptureFixture) -> None:
+    with caplog.at_level("DEBUG", "usher_client"):
+        log.debug("The file %s is not used", "caf\udce9")
+    assert "The file caf\\udce9 is not used" in caplog.messages
 
 
 @pytest.mark.not_on_windows("it has no named pipes in folders")

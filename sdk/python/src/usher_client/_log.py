@@ -11,18 +11,31 @@ from typing import Any, Callable, Iterator, List
 WARNINGS_MAX = 16
 
 
+def _encodable(text: str) -> str:
+    """Escape lone surrogates, which a path can have. A handler that writes UTF-8 would drop the whole line."""
+    return text.encode("utf-8", "backslashreplace").decode("utf-8")
+
+
+def _escape(record: logging.LogRecord) -> bool:
+    text = record.getMessage()
+    if _encodable(text) != text:
+        record.msg, record.args = _encodable(text), ()
+    return True
+
+
 class _Log(threading.local):
     """The logger `usher_client`. A warning also goes to the seat for which this thread works."""
 
     def __init__(self) -> None:
         logger = self._logger = logging.getLogger("usher_client")
+        logger.addFilter(_escape)
         self.debug, self.info, self.log = logger.debug, logger.info, logger.log
         self.error, self.exception, self.critical = logger.error, logger.exception, logger.critical
         self._warnings: List[str] = []
         self._renamed: Callable[[str], str] = str
 
     def warning(self, message: str, *arguments: object, **more: Any) -> None:
-        text = self._renamed(message % arguments if arguments else message)
+        text = _encodable(self._renamed(message % arguments if arguments else message))
         self._logger.warning("%s", text, stacklevel=2, **more)
         text = text.rstrip(".") + "."
         if text not in self._warnings and len(self._warnings) < WARNINGS_MAX:
