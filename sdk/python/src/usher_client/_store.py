@@ -172,7 +172,7 @@ class Store:
             except FileNotFoundError:
                 continue
             except BROKEN as error:
-                # Every token ends with its certificate in time.
+                # A token never outlasts its certificate, so this is a usual end.
                 has_ended = isinstance(error, SignatureInvalid) and error.reason == "certificate_expired"
                 (log.info if has_ended else log.warning)("The state file %s is not used: %s", path, error)
                 break

@@ -299,7 +299,7 @@ impl Store {
                     return Some(record).filter(|_| !is_refused);
                 }
                 Err(error) if error.kind() == io::ErrorKind::NotFound || is_emptied(path) => {}
-                // Every token ends so in time.
+                // A token never outlasts its certificate, so this is a usual end.
                 Err(error) if error.to_string().contains(CERTIFICATE_EXPIRED) => {
                     log::info!("The state file {} is not used: {error}", path.display());
                     break;
