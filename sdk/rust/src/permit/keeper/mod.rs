@@ -1,29 +1,23 @@
 //! Keeps a seat on a permit: counts its time, shares its file with other processes, and checks it with the server.
 
-use std::io;
-use std::net::TcpStream;
-use std::time::Duration;
+mod round;
 
-use super::calls::{self, Check, NOT_NEWER};
-use super::{HeldPermit, Stop, reactivation, schedule};
+use std::io;
+
+use self::round::Failure;
+use super::{HeldPermit, Stop, schedule};
 use crate::clock::{Clock, Reading};
 use crate::digest::chance;
 use crate::error::{Error, ErrorKind};
 use crate::exchange::Exchange;
 use crate::files::{KeptKey, PermitFiles, StoredPermit};
-use crate::net::Transport;
 use crate::progress::{Progress, Shared};
 use crate::protocol::{Ending, PASS_OVER_SECONDS, Phase, SAVE_SECONDS, Standing, State, StateChange, UNSAVED_SECONDS};
 use crate::settings::KeySource;
 use crate::start::{SPARE_AFTER_SECONDS, Start};
-use crate::warnings::warning;
 
-/// The only refusals that end a permit.
-const ENDING: [&str; 2] = [ACTIVATION_ENDED, "LICENSE_REVOKED"];
 const ACTIVATION_ENDED: &str = "ACTIVATION_ENDED";
 const FLOATING: &str = "floating";
-const ASK_FOR_KEY: &str =
-    "The license server has no activation of this computer. Enter the license key to activate it again.";
 
 /// Why a stored permit does not start the seat.
 pub(crate) struct NotStarted {
@@ -62,14 +56,6 @@ pub(crate) struct Keeper {
     /// Why the last of these rounds failed.
     failure: Option<Error>,
     answered_at: Option<f64>,
-}
-
-/// How a round of checks ended without a permit.
-enum Failure {
-    /// The permit has ended, and its file is deleted.
-    Ended(Error),
-    /// The permit is still the credential for the next check.
-    Left(Error),
 }
 
 impl Keeper {
@@ -266,146 +252,6 @@ impl Keeper {
         }
         self.publish(shared, None, &now);
         Ok(())
-    }
-
-    /// Asks each server once, and stores the result. A server is skipped after `pass_over` seconds if there are others.
-    fn round(&mut self, exchange: &mut Exchange, shared: &Shared, pass_over: f64) -> Result<(), Failure> {
-        shared.change(|progress| progress.is_checking = true);
-        let answer = match self.ask(exchange, shared, pass_over) {
-            // A start acquires anyway. A refused acquire must not end or stop the permit, so the check's error stays.
-            Err(error) if error.is_activation_lost() && self.announced != State::Idle => {
-                self.activate_again(exchange, shared).map_err(|failure| {
-                    if shared.progress().may_check() && !std::mem::replace(&mut self.has_asked_for_key, true) {
-                        warning!("{ASK_FOR_KEY} {}", failure.message());
-                    }
-                    error
-                })
-            }
-            answer => answer,
-        };
-        shared.change(|progress| (progress.is_checking, progress.heartbeat) = (false, None));
-        match answer {
-            Ok(held) => {
-                let now = shared.clock.now();
-                (self.held, self.answered_at) = (held, Some(now.wall));
-                self.schedule();
-                self.sync(&shared.clock).map_err(Failure::Ended)
-            }
-            Err(error) if error.is_refusal() && ENDING.contains(&error.code()) => {
-                if error.code() == ACTIVATION_ENDED {
-                    self.forget_kept_key(error.end_reason(), exchange, &shared.clock.now());
-                }
-                self.stored
-                    .iter()
-                    .for_each(|stored| stored.file.delete_unless_newer(&self.held.permit));
-                Err(Failure::Ended(error))
-            }
-            Err(error) => {
-                if let Some(stop) = Stop::of(&error) {
-                    self.held.stopped = Some(stop);
-                    self.sync(&shared.clock).map_err(Failure::Ended)?;
-                }
-                Err(Failure::Left(error))
-            }
-        }
-    }
-
-    fn activate_again(&self, exchange: &mut Exchange, shared: &Shared) -> Result<HeldPermit, Error> {
-        if !self.may_use(&exchange.license_key) {
-            return Err(Error::configuration("The application does not have the key."));
-        }
-        let (held, old) = (
-            reactivation::acquire(exchange, shared, self.timeout)?,
-            &self.held.permit,
-        );
-        let has_ended = self.files.iter().any(|files| files.has_ended(&held.permit));
-        if has_ended || held.permit.claims.license != old.claims.license || !held.permit.is_newer_than(old) {
-            return Err(Error::signature(NOT_NEWER));
-        }
-        Ok(held.replacing(old))
-    }
-
-    /// Whether the key of the start is that of the permit, and neither has been deleted since.
-    fn may_use(&self, key: &str) -> bool {
-        self.has_key(key) && !self.stored.iter().any(|stored| stored.file.is_gone())
-    }
-
-    fn has_key(&self, key: &str) -> bool {
-        let has_key = match self.source {
-            KeySource::Given | KeySource::Trial => true,
-            KeySource::Kept => self
-                .kept_key
-                .as_ref()
-                .and_then(KeptKey::read)
-                .is_some_and(|kept| *kept == key),
-            KeySource::Missing => false,
-        };
-        has_key && self.stored.iter().all(|stored| stored.is_of(key))
-    }
-
-    /// Deletes the kept key if a person has ended the activation, so that the next start does not undo that.
-    fn forget_kept_key(&mut self, reason: Option<&str>, exchange: &mut Exchange, now: &Reading) {
-        let (Some(kept), Some(stored)) = (&self.kept_key, &self.stored) else {
-            return;
-        };
-        let Some(key) = kept.read().filter(|key| stored.is_of(key)) else {
-            return;
-        };
-        let timeout = Duration::from_secs_f64(self.timeout);
-        let list = |transport: &mut Transport, index, _| calls::list(transport, index, timeout, (&key, None));
-        self.has_forgotten_key = match reason {
-            Some(reason) => !matches!(reason, "freed" | FLOATING),
-            // Servers before 0.4.0 give none. An activation frees itself only after its permit has run out, and a license
-            // without a list may have moved to a floating plan.
-            None => {
-                self.held.has_time(now)
-                    && !exchange
-                        .transport
-                        .round(list)
-                        .is_err_and(|error| error.code() == "FORBIDDEN")
-            }
-        };
-        if self.has_forgotten_key
-            && let Err(error) = kept.forget()
-        {
-            warning!("{error}");
-        }
-    }
-
-    fn ask(&self, exchange: &mut Exchange, shared: &Shared, pass_over: f64) -> Result<HeldPermit, Error> {
-        let may_send = |socket: &TcpStream| {
-            let mut progress = shared.progress();
-            progress.heartbeat = socket.try_clone().ok();
-            progress.may_check()
-        };
-        let check = Check {
-            last: &self.held.permit,
-            age: self.held.age(&shared.clock.now()),
-            verifier: &exchange.verifier,
-            facts: &exchange.facts,
-            clock: &shared.clock,
-            may_send: &may_send,
-        };
-        exchange
-            .transport
-            .round(|transport: &mut Transport, index, has_others| {
-                if !shared.progress().may_check() {
-                    return Err(Error::connection("The call was cancelled before it was sent."));
-                }
-                let timeout = if has_others {
-                    self.timeout.min(pass_over)
-                } else {
-                    self.timeout
-                };
-                let sent = shared.clock.now();
-                let new = check.make(transport, index, Duration::from_secs_f64(timeout))?;
-                let mut held = HeldPermit::granted(new, &sent).replacing(check.last);
-                // A permit of the same second can name other parts, but gives no more time.
-                if held.permit.rank() == check.last.rank() {
-                    (held.mark, held.stopped) = (self.held.mark.clone(), self.held.stopped);
-                }
-                Ok(held)
-            })
     }
 
     /// Takes a newer permit from the file, or else saves this one with its used time. Fails if the file is gone.
