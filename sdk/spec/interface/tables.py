@@ -83,7 +83,7 @@ def tables() -> dict[str, list[list[str]]]:
         "c/include/usher.h": [options_in_c()],
         "python/src/usher_client/_problems.py": [[f'    "{row.code}": {row.python},' for row in by_code]],
         "python/src/usher_client/testing/_answers.py": [[f'    "{row.code}": {row.status},' for row in by_code]],
-        "rust/src/error/mod.rs": [
+        "rust/src/error/problem.rs": [
             [
                 f'    ("{row.code}", ErrorKind::{row.kind}, {json.dumps(row.remedy, ensure_ascii=False)}),'
                 for row in by_code
