@@ -7,40 +7,32 @@ import json
 import tempfile
 import threading
 import time
-import unicodedata
 from collections import deque
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import TracebackType
-from typing import Any, Deque, Dict, Iterator, List, Mapping, Optional, Tuple, Type, Union
+from typing import Any, Deque, Dict, Iterator, List, Mapping, Optional, Tuple, Type
 from urllib.parse import unquote
 
-from .._allowance import STRICT
 from .._api import aseat, seat
 from .._async_seat import AsyncSeat
 from .._claims import Entitlement
 from .._clock import Clock, SystemClock
 from .._errors import ConfigurationError
-from .._jws import SESSION_2_TYP, SESSION_TYP
 from .._pasted import license_key
 from .._seat import Seat
-from .._trust import fingerprint_hash
-from ._activations import OWNER, Activation, Activations, check_dates, dates
-from ._answers import STATUS, misunderstood, problem_answer, rfc3339
+from ._activations import Activation, Activations, check_dates
+from ._answers import STATUS, problem_answer, rfc3339
 from ._clock import ManualClock
-from ._ledger import Ledger, Plan, Problem, Session, Ticket, Wanted
+from ._ledger import Ledger, Plan, Problem, Session
 from ._node import Answer, Node, Request
+from ._sessions import Sessions
 from ._tls import make_tls
 from ._users import Users
 from ._vendor import Vendor
 
 LICENSE_KEY = "CODITECT-FAKE0-TEST0-FAKE0-TEST0-FAKE0-2JXMW"
 TRIAL_KEY = "CODITECT-FAKE0-TEST0-FAKE0-TEST0-DEM00-0Q4PB"
-# A session token has room for this many bytes of entitlements.
-OLD_TOKEN_ENTITLEMENT_BYTES = 256
-# A poll that is held notices a moved clock or a changed plan within this time.
-_LOOK_UP_SECONDS = 0.05
-_FACTS = {"instance", "hostname", "app", "version", "os", "sdk"}
 _HEADERS_OF_0_4 = {"usher-product", "usher-nonce", "usher-hardware-candidates", "usher-all-accounts"}
 _METHODS = {"licenses/heartbeat": ("PUT",), "licenses/release": ("POST", "DELETE")}
 _FIELDS = {
@@ -109,7 +101,7 @@ class FakeUsher:
         self._users = Users(self.now)
         self._needs_user = users
         self._guard = threading.Condition()
-        self._is_closed = False
+        self._sessions = Sessions(self._ledger, self._vendor, self.now, self._guard)
         self._is_0_3 = False
         self._refusals: Deque[_Refusal] = deque()
         self._lost_answers = 0
@@ -311,7 +303,7 @@ class FakeUsher:
 
     def close(self) -> None:
         """Stop, and delete the state files."""
-        self._is_closed = True
+        self._sessions.is_closed = True
         for node in self._nodes:
             node.close()
         # A check of a released seat may still be using its files.
@@ -394,17 +386,9 @@ class FakeUsher:
             }
         if call == "acquire":
             check_dates(self.plan, request)
-            got = self._acquire(request.body, may_wait=request.headers.get("usher-wait") == "true")
-            if isinstance(got, Ticket):
-                return {"ticket": got.session_id, **self._ledger.place(self.now(), got)}
-            return self._granted(got)
-        if call == "wait":
-            return self._poll(request.body)
-        session_id = str(request.body.get("session_id"))
-        if call == "heartbeat":
-            return self._granted(self._ledger.heartbeat(self.now(), session_id))
-        session = next((held.name for held in self.sessions if held.session_id == session_id), "ses_ended")
-        return {"session": session, "released": self._ledger.release(self.now(), session_id)}
+            if self._needs_user:
+                self._users.check(request.body.get("jwt_token"))
+        return self._sessions.serve(call, request)
 
     def _refuse_if_planned(self, call: str) -> None:
         refusal = next((told for told in self._refusals if not told.calls or call in told.calls), None)
@@ -418,93 +402,9 @@ class FakeUsher:
         status = members.pop("status", None) or STATUS.get(refusal.code, 403)
         raise Problem(refusal.code, status, f"Configured to answer {refusal.code}", **members)
 
-    def _acquire(self, body: Mapping[str, Any], *, may_wait: bool) -> Union[Session, Ticket]:
-        if self._needs_user:
-            self._users.check(body.get("jwt_token"))
-        hardware_id = str(body.get("hardware_id", ""))
-        if not 8 <= len(hardware_id) <= 256:
-            raise misunderstood("hardware_id", "has not 8 to 256 characters")
-        client = body.get("client") or {}
-        unfit = [name for name, value in client.items() if name not in _FACTS or not _is_fact(value)]
-        if unfit:
-            raise misunderstood(f"client.{unfit[0]}", "expected at most 128 characters without control characters")
-        wanted = Wanted(hardware_id, str(body.get("request_id")), body.get("replaces"), client, body.get("use") or {})
-        return self._ledger.acquire(self.now(), wanted, may_wait=may_wait)
-
-    def _poll(self, body: Mapping[str, Any]) -> Dict[str, Any]:
-        """Hold the call until there is news, or until its seconds have passed on the server's or the real clock."""
-        seconds = body.get("seconds", 20)
-        ends, really_ends = self.now() + seconds, time.monotonic() + seconds
-        while True:
-            ticket = self._ledger.ticket(self.now(), str(body.get("ticket")))
-            if ticket is None or self._is_closed:
-                raise Problem("NOT_FOUND", 404, "No such ticket")
-            place = self._ledger.place(self.now(), ticket)
-            is_over = self.now() >= ends or time.monotonic() >= really_ends
-            ticket.asked_at = self.now()
-            if place["ready"] or place["position"] != body.get("position") or is_over:
-                return place
-            ticket.polls += 1
-            self._guard.wait(_LOOK_UP_SECONDS)
-            ticket.polls -= 1
-            ticket.asked_at = self.now()
-
-    def _granted(self, session: Session) -> Dict[str, Any]:
-        plan = self.plan
-        iat = int(session.iat)
-        exp = iat + int(plan.token_seconds)
-        gex = exp if plan.offline == STRICT else max(iat + plan.grace_seconds, exp)
-        is_large = len(json.dumps(dict(plan.entitlements))) > OLD_TOKEN_ENTITLEMENT_BYTES
-        is_token_2 = bool(plan.late_seconds or plan.updates_until or is_large or session.units or plan.offline_start)
-        token = self._vendor.token(
-            {
-                "aud": plan.product,
-                "lic": self._ledger.license_id,
-                "cus": self._ledger.customer_id,
-                "plan": plan.code,
-                "sid": session.name,
-                "seq": session.seq,
-                "iat": iat,
-                "exp": exp,
-                "gex": gex,
-                "off": plan.offline,
-                "hb": plan.heartbeat_seconds,
-                "fph": fingerprint_hash(session.hardware_id),
-                "ent": dict(plan.entitlements),
-                **(dates(plan.license_expires_at, plan.updates_until) if is_token_2 else {}),
-                **({"ost": True} if plan.offline_start else {}),
-                **({"use": dict(session.use)} if session.use else {}),
-                **({"sum": True} if set(session.units) - set(plan.largest) else {}),
-            },
-            SESSION_2_TYP if is_token_2 else SESSION_TYP,
-        )
-        ends = plan.license_expires_at
-        return {
-            "session_id": session.session_id,
-            "session": session.name,
-            "signed_token": token,
-            "chain": self._vendor.chain,
-            "expires_at": rfc3339(exp),
-            "ttl_seconds": exp - iat,
-            "heartbeat_seconds": plan.heartbeat_seconds,
-            "offline": {"mode": plan.offline, "grace_seconds": gex - iat, "until": rfc3339(gex)},
-            "seats": {"limit": plan.seats, "in_use": self._ledger.seats_in_use(self.now())},
-            **({"units": dict(session.units)} if session.units else {}),
-            "entitlements": dict(plan.entitlements),
-            "plan": {"code": plan.code, "name": plan.name},
-            "license": {"id": self._ledger.license_id, "expires_at": None if ends is None else rfc3339(ends), **OWNER},
-            "server_time": rfc3339(self.now()),
-        }
-
 
 def _normal(key: object) -> Optional[str]:
     try:
         return license_key(str(key), "license_key")
     except ConfigurationError:
         return None
-
-
-def _is_fact(value: object) -> bool:
-    """Return whether the server accepts this fact. A lone surrogate is not a character there."""
-    is_text = isinstance(value, str) and len(value) <= 128
-    return is_text and not any(unicodedata.category(character) in ("Cc", "Cs") for character in str(value))
