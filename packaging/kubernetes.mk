@@ -29,7 +29,7 @@ manifests: $(KUBERNETES_VENV)/.installed $(KUBERNETES_VENV)/clients.installed ##
 
 rollouts-test: network-namespace chart-tools $(KUBERNETES_VENV)/servers.installed ## Test rollouts, zones and the GKE module's releases on a real API server: ONLY=name
 	@$(NEED) openssl=openssl
-	$(KUBERNETES_ENV) $(ISOLATED) $(KUBERNETES_PYTHON) -m pytest --quiet $(addprefix tests/kubernetes/,applies.py nulls.py rollouts.py zones.py) $(CHOSEN)
+	$(KUBERNETES_ENV) $(ISOLATED) $(KUBERNETES_PYTHON) -m pytest --quiet $(addprefix tests/kubernetes/,applies.py mistakes.py nulls.py rollouts.py zones.py) $(CHOSEN)
 
 dockerfile-test: root-user $(KIT) web-ui/node_modules/.installed ## Build the Dockerfile with podman, and compare the image with the packaged one; needs root
 	cargo fetch --locked --quiet

@@ -1,7 +1,28 @@
+resource "terraform_data" "first_service" {
+  input            = local.service
+  triggers_replace = [var.existing_cluster, var.name]
+
+  lifecycle {
+    ignore_changes = [input]
+  }
+}
+
+# The chart refuses another name too, but by then the apply has taken the bucket and the seal key from the running pods.
+resource "terraform_data" "service" {
+  input = local.service
+
+  lifecycle {
+    precondition {
+      condition     = local.service == terraform_data.first_service.input
+      error_message = "Another name starts an empty cluster with new volumes. Set values.fullnameOverride to ${terraform_data.first_service.input}, or see Operate in docs/operate/gke.md."
+    }
+  }
+}
+
 locals {
   # The chart's names, which the policies and the pods' principal must follow.
   service         = coalesce(try(var.values.fullnameOverride, ""), "usher")
-  service_account = coalesce(try(var.values.serviceAccount.name, ""), local.service)
+  service_account = coalesce(try(var.values.serviceAccount.name, ""), terraform_data.service.input)
 
   own_values = templatefile("${path.module}/values.yaml.tftpl", {
     hostname         = var.hostname

@@ -34,6 +34,18 @@ spec:
         resourceNames: [usher]
         operations: [UPDATE]
         scope: Namespaced
+      - apiGroups: [policy]
+        apiVersions: [v1]
+        resources: [poddisruptionbudgets]
+        resourceNames: [usher]
+        operations: [UPDATE]
+        scope: Namespaced
+      # With any name, to notice that the name changes.
+      - apiGroups: [apps, policy]
+        apiVersions: [v1]
+        resources: [statefulsets, poddisruptionbudgets]
+        operations: [CREATE]
+        scope: Namespaced
   matchConditions:
     - name: a-budget-of-usher
       expression: params.metadata.?labels[?'app.kubernetes.io/name'].orValue('') == 'usher'
@@ -57,11 +69,41 @@ spec:
       expression: dyn(object).spec.?replicas.orValue(0)
     - name: scalesDown
       expression: request.operation == 'UPDATE' && variables.replicas < dyn(oldObject).spec.?replicas.orValue(0)
+    - name: startsOnePod
+      expression: >-
+        request.operation != 'DELETE' && request.name == 'usher' && variables.replicas == 1
+        && (request.operation == 'CREATE' || dyn(oldObject).spec.?replicas.orValue(0) == 0)
+    # The budget has the number too, because the StatefulSet can be deleted and `kubectl scale` sends no template.
+    - name: budgetIsForThree
+      expression: params.metadata.?annotations[?'usher/replicas'].orValue('') == '3'
+    - name: templateIsForThree
+      expression: >-
+        request.operation == 'UPDATE' && dyn(oldObject).spec.?template.spec.containers.orValue([]).exists(c,
+        c.?env.orValue([]).exists(e, e.name == 'USHER_BOOTSTRAP__EXPECT' && e.?value.orValue('') == '3'))
+    - name: reducesBudget
+      expression: >-
+        request.operation == 'UPDATE' && request.resource.group == 'policy' && variables.budgetIsForThree
+        && dyn(object).metadata.?annotations[?'usher/replicas'].orValue('') == '1'
+    - name: renames
+      expression: >-
+        request.operation == 'CREATE' && request.name != 'usher'
+        && ['name', 'instance'].all(key, dyn(object).metadata.?labels[?('app.kubernetes.io/' + key)].orValue('')
+        == params.metadata.labels['app.kubernetes.io/' + key])
+        && dyn(object).spec.?selector.matchLabels[?'app.kubernetes.io/component'].orValue('') == 'server'
   validations:
     - expression: "!(variables.restartsReadyPod && variables.hasNoSpare && !variables.isForced)"
       message: only two pods are ready, so the rollout waits for the third. If the change repairs that pod, delete it
     - expression: "!(variables.scalesDown && variables.replicas == 1)"
       message: "replicas cannot be reduced: one pod of three has no majority"
+    - expression: >-
+        !(variables.reducesBudget || variables.startsOnePod && (variables.budgetIsForThree || variables.templateIsForThree))
+      message: >-
+        replicas cannot be reduced: one pod of three has no majority. For a new, empty cluster of one pod,
+        delete the StatefulSet, its disruption budget and its claims
+    - expression: "!variables.renames"
+      message: >-
+        another name starts an empty cluster with new volumes; keep the name usher.
+        To move to another name, make a backup, remove the installation, and restore the backup under that name
     # Also to 0: the first rule would hold those deletions, because they look like a rollout.
     - expression: "!(variables.scalesDown && variables.replicas < 3 && variables.hasNoSpare)"
       message: only two pods are ready, so none can be removed. To stop all pods, delete the StatefulSet; its volumes stay

@@ -60,6 +60,8 @@ metadata:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
     app.kubernetes.io/version: "0.4.0"
+  annotations:
+    usher/replicas: "3"
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow

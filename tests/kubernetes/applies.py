@@ -126,8 +126,8 @@ def test_destroying_waits_until_the_load_balancer_is_gone(cluster, home):
     assert cluster.helm("list --short").split() == []
 
 
-@pytest.mark.parametrize("runs", ["changes.hcl", "zones.hcl"])
-def test_a_change_keeps_earlier_seal_keys_buckets_and_zones(tmp_path, runs):
+@pytest.mark.parametrize("runs", ["changes.hcl", "names.hcl", "zones.hcl"])
+def test_a_change_keeps_earlier_seal_keys_buckets_names_and_zones(tmp_path, runs):
     module.replace_tests(module.prepare(tmp_path), {}, runs=Path(__file__).with_name(runs).read_text())
     (tmp_path / module.MODULE / "pause.tf").write_text(PAUSE)
     module.run_in(tmp_path, module.TOFU, f"-chdir={module.MODULE}", "test")
@@ -169,6 +169,8 @@ def test_values_add_to_what_the_module_renders(cluster, home):
     copied = {"trustedProxies": ["35.191.0.0/16"], "extraObjects": [POLICY]}
     cases = {"plain": {}, "added": ADDITIONS, "empty": empty, "copied": copied, "named": names}
     inputs = {name: {"name": cluster.namespace, "values": values} for name, values in cases.items()}
+    # An installed release keeps its name.
+    inputs["named"]["name"] += "-named"
     module.replace_tests(home, inputs, os.environ["KUBECONFIG"])
     states = module.apply(home)
     plain, added, emptied, replaced, named = (module.rendered(home, states[name]) for name in cases)

@@ -41,9 +41,8 @@ def generated(*flags: str) -> str:
 
 def plain_manifests() -> str:
     # Only Helm reads the checksum, and `make version` could not update it. The plain policy needs no annotation.
-    return re.sub(
-        r" +annotations:\n +usher/(checksum|admission-policy): .*\n", "", generated("--set=admissionPolicy=false")
-    )
+    unused = r" +annotations:\n +usher/checksum: .*\n| +usher/admission-policy: .*\n"
+    return re.sub(unused, "", generated("--set=admissionPolicy=false"))
 
 
 def plain_policy() -> str:

@@ -134,6 +134,11 @@ def test_an_earlier_image_gets_no_setting_that_it_refuses() -> None:
     assert "USHER_API__FORWARDED_HEADER" not in settings(render({"image": {"tag": "0.3.0"}}))
 
 
+@pytest.mark.parametrize("tag", ["0.2.0", "latest", "2027.01.05", "1.2", "1.2.34567890123456789012345"])
+def test_any_other_tag_is_accepted(tag: str) -> None:
+    render({"image": {"tag": tag}})
+
+
 def test_the_openshift_example_works_under_a_parent_chart(tmp_path: Path) -> None:
     example = next(block for block in examples("kubernetes.md", "yaml") if block.heading == "OpenShift")
     shutil.copytree(CHART, tmp_path / "charts/usher")
@@ -207,6 +212,7 @@ def test_the_package_contains_the_alerts_and_the_dashboard(everything: Object) -
         ("settings.node.data_dir=/tmp", "is set by the chart"),
         ("fullnameOverride=" + "a" * 53, "at most 52"),
         ("tls.names={*.example.com}", "wildcard"),
+        ("image.tag=0.1.0", "needs release 0.2.0 or later"),
     ],
 )
 def test_wrong_values_are_refused(values: str, message: str) -> None:

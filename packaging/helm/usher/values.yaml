@@ -4,8 +4,10 @@ image:
   repository: localhost/usher
   # Default: the chart's version.
   tag: ""
-  # Such as sha256:…; replaces the tag in the image's name. A tag before 0.4.0 still chooses that release's settings.
+  # Such as sha256:…; replaces the tag in the image's name. Set the tag too: the chart reads the release from it.
   digest: ""
+  # An upgrade refuses a release that is older than the running one, unless this is its version, such as 0.3.0.
+  allowOlder: ""
   pullPolicy: IfNotPresent
   # Names of Secrets.
   pullSecrets: []
@@ -198,7 +200,7 @@ podSecurityContext:
     type: RuntimeDefault
 
 # Name of the StatefulSet and the Service. Default: the release's name, with "-usher" unless it contains "usher".
-# It also names the volumes, so a change replaces the cluster by an empty one.
+# It also names the volumes, so an upgrade refuses a change.
 fullnameOverride: ""
 clusterDomain: cluster.local
 podAnnotations: {}

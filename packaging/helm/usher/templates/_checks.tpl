@@ -1,4 +1,4 @@
-{{/* Refuses values that contradict each other. values.schema.json checks each one alone. */}}
+{{/* Refuses values that contradict each other or the installed release. values.schema.json checks each one alone. */}}
 {{- define "usher.checks" -}}
 {{- $name := include "usher.name" . }}
 {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,50}[a-z0-9])?$" $name) }}
@@ -30,15 +30,9 @@
     {{- fail (printf "recover.pod must be a pod of this release, such as %s-0" $name) }}
   {{- end }}
 {{- end }}
+{{- include "usher.checkName" . }}
 {{- if eq (int .Values.replicas) 1 }}
-  {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
-  {{- /* The StatefulSet can be scaled to 0 or deleted, but the volumes still belong to a cluster of three. */}}
-  {{- $stopped := and (eq $running 0) (include "usher.isGuarded" .) }}
-  {{- range until 2 }}
-    {{- $stopped = and $stopped (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name .)) }}
-  {{- end }}
-  {{- if or (gt $running 1) $stopped }}
-    {{- fail "replicas cannot be reduced: one pod of three has no majority" }}
-  {{- end }}
+  {{- include "usher.checkReplicas" . }}
 {{- end }}
+{{- include "usher.checkImage" . }}
 {{- end }}

@@ -29,7 +29,7 @@ imagePullSecrets:
 
 {{- define "usher.container" -}}
 {{- with .Values.image -}}
-image: {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
+image: {{ include "usher.image" $ }}
 imagePullPolicy: {{ .pullPolicy }}
 {{- end }}
 securityContext:

@@ -4,6 +4,7 @@ metadata:
   name: {{ include "usher.name" . }}
   {{- include "usher.metadata" . | nindent 2 }}
   annotations:
+    usher/replicas: {{ quote .Values.replicas }}
     usher/admission-policy: {{ include "usher.policy" . }}
     {{- if eq (toString .Values.rollout) "forced" }}
     # Frees only the pods that exist now, so that a rollback to this revision is guarded.

@@ -3,6 +3,10 @@
 {{- $labels := merge (include "usher.selector" . | fromYaml) (include "usher.zoneLabel" . | fromYaml) .Values.podLabels }}
 {{- $server := include "usher.server" . }}
 {{- $annotations := .Values.podAnnotations | default dict }}
+{{- /* A digest replaces the tag, which the next upgrade must compare. */}}
+{{- if and .Values.image.digest (include "usher.imageVersion" .) }}
+  {{- $annotations = merge (dict "usher/version" (include "usher.imageVersion" .)) $annotations }}
+{{- end }}
 {{- $checksum := list $labels $annotations (fromYaml $server) | toJson | sha256sum | trunc 16 }}
 {{- if include "usher.isGuarded" . }}
   {{- include "usher.checkRollout" (list . $checksum (fromYaml $server).spec) }}

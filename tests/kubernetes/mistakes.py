@@ -1,0 +1,160 @@
+"""Values that would stop or replace an installed cluster, on a real API server: `make rollouts-test`."""
+
+from __future__ import annotations
+
+import json
+import time
+
+import pytest
+from chart import CHART, Failed
+
+DIGEST, OTHER_DIGEST = ("sha256:" + digit * 64 for digit in "01")
+STOP = "scale statefulset usher --replicas=0"
+DELETE = "delete statefulset usher"
+
+
+@pytest.fixture
+def cluster(cluster):
+    cluster.add_zones(a=1, b=1, c=1)
+    return cluster
+
+
+def refused_as_reduction():
+    return pytest.raises(Failed, match="replicas cannot be reduced")
+
+
+def install_earlier(cluster, earlier, **values):
+    cluster.helm(f"install usher {earlier}/helm/usher -f -", json.dumps(cluster.values | values))
+    cluster.wait_for()
+
+
+def image(cluster):
+    return cluster.kubectl("get statefulset usher -o jsonpath={.spec.template.spec.containers[0].image}")
+
+
+@pytest.mark.parametrize("removal", [STOP, DELETE], ids=["stopped", "deleted"])
+def test_helm_does_not_start_one_pod_of_three(cluster, removal):
+    cluster.upgrade()
+    cluster.wait_for()
+    cluster.kubectl(removal)
+    for rollout in ("guarded", "manual", "forced"):
+        with refused_as_reduction():
+            cluster.upgrade(replicas=1, rollout=rollout)
+
+
+def test_helm_does_not_adopt_one_pod_of_three(cluster, earlier):
+    install_earlier(cluster, earlier)
+    cluster.kubectl(STOP)
+    cluster.kubectl("scale statefulset usher --replicas=1")
+    with refused_as_reduction():
+        cluster.upgrade(replicas=1)
+
+
+def test_a_new_installation_of_one_pod_needs_new_volumes(cluster):
+    cluster.upgrade()
+    cluster.wait_for()
+    cluster.helm("uninstall usher --wait")
+    cluster.kubectl("delete pvc data-usher-1")
+    with refused_as_reduction():
+        cluster.upgrade(replicas=1)
+    cluster.kubectl("delete pvc --all")
+    cluster.upgrade(replicas=1)
+
+
+def test_the_policy_does_not_start_one_pod_of_three(cluster):
+    cluster.sync()
+    cluster.wait_for()
+    cluster.kubectl(STOP)
+    with refused_as_reduction():
+        cluster.sync(replicas=1)
+    with refused_as_reduction():
+        cluster.kubectl("scale statefulset usher --replicas=1")
+    cluster.kubectl(DELETE)
+    with refused_as_reduction():
+        cluster.sync(replicas=1)
+    assert cluster.kubectl("get statefulsets -o name") == ""
+    cluster.kubectl("delete pdb usher")
+    cluster.sync(replicas=1)
+
+
+def test_the_first_sync_does_not_start_one_pod_of_three(cluster, earlier):
+    cluster.sync(chart=earlier / "helm/usher")
+    cluster.kubectl(STOP)
+    with refused_as_reduction():
+        cluster.sync(replicas=1)
+
+
+def test_a_single_pod_can_be_stopped_and_started(cluster):
+    cluster.values |= {"replicas": 1, "admissionPolicy": True}
+    cluster.upgrade()
+    cluster.wait_for({"usher-0"})
+    # Until the policy is loaded.
+    time.sleep(2)
+    for command in (STOP, "scale statefulset usher --replicas=1", DELETE):
+        cluster.kubectl(command)
+    cluster.upgrade()
+
+
+def test_another_name_is_refused(cluster, earlier):
+    install_earlier(cluster, earlier)
+    for rollout in ("guarded", "forced"):
+        with pytest.raises(Failed, match=r"from usher to licensing.*set fullnameOverride to usher\b"):
+            cluster.upgrade(fullnameOverride="licensing", rollout=rollout)
+    cluster.upgrade(fullnameOverride="usher")
+    cluster.kubectl(DELETE)
+    with pytest.raises(Failed, match="from usher to licensing"):
+        cluster.upgrade(fullnameOverride="licensing")
+    cluster.helm("uninstall usher --wait")
+    cluster.upgrade(fullnameOverride="licensing")
+
+
+def test_a_forgotten_name_is_refused_and_other_releases_do_not_count(cluster):
+    cluster.helm(f"install other {CHART}")
+    cluster.upgrade(fullnameOverride="licensing")
+    with pytest.raises(Failed, match="set fullnameOverride to licensing"):
+        cluster.upgrade()
+    cluster.kubectl("delete service licensing-peers")
+    cluster.upgrade(fullnameOverride="licensing")
+
+
+@pytest.mark.parametrize("digests", [("", ""), (DIGEST, OTHER_DIGEST)], ids=["tag", "digest"])
+def test_an_older_image_needs_consent(cluster, digests):
+    cluster.upgrade(image={"tag": "0.10.0", "digest": digests[0]})
+    cluster.wait_for()
+    older = {"tag": "v0.9.0-amd64", "digest": digests[1]}
+    for rollout, allowed in (("guarded", ""), ("forced", "0.8.0")):
+        with pytest.raises(Failed, match=r"from 0.10.0 back to 0.9.0.*image.allowOlder=0.9.0"):
+            cluster.upgrade(image=older | ({"allowOlder": allowed} if allowed else {}), rollout=rollout)
+    cluster.upgrade(image=older | {"allowOlder": "0.9.0"})
+    assert image(cluster).endswith(older["digest"] or older["tag"])
+
+
+def test_an_image_that_has_not_reached_every_pod_can_be_taken_back(cluster):
+    cluster.upgrade()
+    cluster.wait_for()
+    cluster.upgrade(image={"tag": "9.0.0"}, podAnnotations={"broken": "usher-2"})
+    cluster.wait_for({"usher-0", "usher-1"})
+    cluster.upgrade()
+
+
+def test_a_kept_tag_gets_a_warning_and_a_rollback_needs_no_consent(cluster, earlier):
+    install_earlier(cluster, earlier, image={"tag": "0.3.0"})
+    assert "Warning: image.tag is 0.3.0" in cluster.helm(f"upgrade usher {CHART} --reuse-values")
+    cluster.upgrade(rollout="forced")
+    assert "Warning: image" not in cluster.helm("get notes usher")
+    cluster.helm("rollback usher 2")
+    assert image(cluster).endswith(":0.3.0")
+
+
+def test_a_kept_digest_that_would_not_start_is_refused(cluster, earlier):
+    install_earlier(cluster, earlier, image={"digest": DIGEST})
+    upgrade = f"upgrade usher {CHART} --reuse-values"
+    with pytest.raises(Failed, match=r"image.digest is the same as with chart 0.3.0"):
+        cluster.helm(upgrade)
+    for remedy in (f"image.digest={OTHER_DIGEST}", "image.tag=0.3.0", "forwardedHeader="):
+        cluster.helm(f"{upgrade} --set {remedy} --dry-run=server")
+
+
+def test_a_kept_tag_without_a_version_gets_a_warning(cluster, earlier):
+    install_earlier(cluster, earlier, image={"tag": "stable"})
+    assert "the same as with chart 0.3.0" in cluster.helm(f"upgrade usher {CHART} --reuse-values")
