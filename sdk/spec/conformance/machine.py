@@ -96,6 +96,12 @@ class Machine:
             lambda: all((one.seat["last_contact"] or 0) > before + 1 for one in programs), "a check", step=60
         )
 
+    def loss(self, program: Program) -> str:
+        """Returns the code with which a check at a real node ends the seat. A busy node may need several rounds."""
+        self.tick_until(lambda: program.state() == "lost", "the loss of the seat", step=60)
+        assert program.events(2) == ["active", "lost"]
+        return str(program.seat["reason"]["code"])
+
     @property
     def permit(self) -> Json:
         """The body of the only permit's file."""

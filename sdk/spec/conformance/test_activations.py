@@ -37,7 +37,7 @@ def test_a_machine_is_activated_replaced_and_deactivated(sdk: Sdk, machine: Mach
 
     old.acquire()
     machine.advance(CHECK)
-    assert (old.events(2), old.seat["reason"]["code"]) == (["active", "lost"], "ACTIVATION_ENDED")
+    assert machine.loss(old) == "ACTIVATION_ENDED"
     assert old.refusal() == "SEAT_LIMIT_REACHED"
     assert (new.do("deactivate"), new.state()) == ({"deactivated": True}, "idle")
     assert vendor.activations(sold) == []
@@ -54,18 +54,20 @@ def test_a_permit_survives_a_new_key_but_no_revocation(sdk: Sdk, machine: Machin
     assert program.set(license_key=key).acquire().seat["activation"] == seat["activation"]
     vendor.cluster.must("POST", f"/licenses/{sold['id']}/revoke", {"reason": "refunded"})
     machine.advance(CHECK)
-    assert (program.events(2), program.seat["reason"]["code"]) == (["active", "lost"], "LICENSE_REVOKED")
+    assert machine.loss(program) == "LICENSE_REVOKED"
     assert program.refusal() == "LICENSE_REVOKED"
 
 
 def test_a_machine_stays_the_same_while_two_parts_are_as_at_first(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
     vendor.sell_activations(machine)
-    program = machine.run(sdk).acquire()
-    program.do("hardware", "system", "board", "adapter-2")
-    machine.check(program.acquire())
-    program.do("hardware", "system", "board-2", "adapter-2")
-    assert program.acquire().events(2) == ["active", "lost"]
-    assert program.seat["reason"]["code"] == "ACTIVATION_ENDED"
+    machine.run(sdk).acquire()
+    # The thread of a released seat could still write its permit, with the earlier parts.
+    machine.crash()
+    machine.hardware = ("system", "board", "adapter-2")
+    machine.check(machine.run(sdk).acquire())
+    machine.crash()
+    machine.hardware = ("system", "board-2", "adapter-2")
+    assert machine.loss(machine.run(sdk).acquire()) == "ACTIVATION_ENDED"
 
 
 @pytest.mark.bindings
