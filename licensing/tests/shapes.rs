@@ -40,7 +40,7 @@ fn results(ledger: &mut Ledger, at: At, mut proposal: Proposal) -> (Outcome, Vec
 
 /// Whether version 4 is meant to decide differently: a site's new key spends moves, and a lost endless permit is a ghost,
 /// like a session that a customer ends. A pool can have additions, and a revoked one frees its activations. A reserved
-/// plan limits its ghosts.
+/// plan limits its ghosts. A clock that is set back returns what it has ended.
 fn has_new_rule(ledger: &Ledger, Proposal { actor, command, .. }: &Proposal) -> bool {
     let is_customers = matches!(actor, Actor::Person(_) | Actor::Token(_)) && !ledger.is_staff(*actor);
     let is_revoked_pool = |id| {
@@ -66,6 +66,7 @@ fn has_new_rule(ledger: &Ledger, Proposal { actor, command, .. }: &Proposal) -> 
         Command::RevokeSession { session, .. } if ledger.session(*session).is_none() => ledger.is_staff(*actor),
         Command::ReplaceKey(replace) => ledger.site().is_some() && ledger.running_permits(replace.license) > 0,
         Command::ChangeUnits(change) => ledger.site().is_some() && !matches!(change.change, UnitChange::Own(_)),
+        Command::BeginEpochFrom(begin) => begin.cause.set_back_to().is_some(),
         Command::SetExtraSeats { .. } => ledger.site().is_some(),
         Command::RevokeLicense { license, .. } => ledger.site().is_some() && ledger.running_permits(*license) > 0,
         Command::CheckPermit(check) => {

@@ -390,7 +390,7 @@ fn weigh_people(weighed: &mut Weighed) {
 /// Commands that only staff or the cluster cause.
 const NOT_BY_CUSTOMERS: &str = "tick create_product update_product create_plan update_plan update_customer suspend_license
     reinstate_license revoke_license extend_license found_cluster create_join_token admit_node update_node remove_node
-    create_api_token revoke_api_token issue_api_token step_clock raise_cluster_version begin_epoch begin_epoch_from set_branding
+    create_api_token revoke_api_token issue_api_token step_clock note_clock_lag raise_cluster_version begin_epoch begin_epoch_from set_branding
     create_identity_provider update_identity_provider remove_identity_provider update_provider_trust set_provider_scope
     set_retention set_extra_seats end_extra_seats install_grant install_grant_with install_grant_with_units
     install_grant_with_settings set_kind_of_seat set_plan_units set_plan_settings set_license_dates set_license_settings

@@ -6,6 +6,7 @@ use std::time::Duration;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
+use crate::activations::{Machine, with_clock};
 use crate::support::{MovableClock, Options, Sold, TestServer, text, until};
 
 const DAY: Duration = Duration::from_secs(86_400);
@@ -96,6 +97,29 @@ async fn unsynchronised_clocks_a_year_ahead_are_followed_only_when_an_owner_conf
     .await;
     assert_eq!(steps.len(), 1, "{steps:?}");
     assert!(text(&steps[0]["actor"]).starts_with("tok_"), "{steps:?}");
+}
+
+#[tokio::test]
+async fn a_trial_that_began_before_the_date_was_confirmed_keeps_its_length() {
+    let (server, clock) = with_clock().await;
+    let sold = server.sell(json!({"trial_seconds": 14 * 86_400})).await;
+    let lags = async |expected: bool| {
+        let lag = || server.server.node().cluster().ledger(|ledger| ledger.clock_lag());
+        until("the leader's report", async || {
+            (lag().is_some() == expected).then_some(())
+        })
+        .await;
+    };
+    clock.set_wall_ahead(20 * DAY, false);
+    let machine = Machine::number(1);
+    let permit = machine.acquire(&server, &sold.key, &[]).await.expect(200);
+    lags(true).await;
+    server
+        .post("/cluster/clock/confirm", json!({"time": day(20)}))
+        .await
+        .expect(200);
+    machine.check(&server, &permit).await.expect(200);
+    lags(false).await;
 }
 
 #[tokio::test]

@@ -68,8 +68,9 @@ pub(crate) fn permit_keeps_its_seat(step: Step<'_>) -> Verdict {
         let holds = match after.activation(row.license, row.no) {
             Some(kept) => {
                 let is_extended = matches!(command, Command::ExtendTrial { activation, .. } if *activation == row.no);
-                let is_trial_kept = is_extended || kept.trial_ends_at == row.trial_ends_at;
-                step.set_back_to().is_some() || (kept.permit_until >= row.permit_until && is_trial_kept)
+                let is_moved = |by| kept.trial_ends_at == row.trial_ends_at.map(|end| end.after(by));
+                let is_trial_kept = is_extended || step.moves(row.activated_at).is_none_or(is_moved);
+                is_trial_kept && (kept.permit_until >= row.permit_until || step.set_back_to().is_some())
             }
             None => may_end(step, row) && is_shown(step, row),
         };

@@ -137,6 +137,8 @@ features! {
     V4 SystemUsers "pools": "seats counted by system user; a reservation serves only those who match it";
     V4 WholeGrants "sites": "grants with additions, large entitlements and unlimited seats for each pool; reports with units and activations; a revoked pool frees its activations";
     V4 LastingSeats "seats": "loans and permits end with the extra seats and additions that they need";
+    V4 ClockCorrections "cluster": "terms, trials, extra seats and additions keep their length when the cluster clock is confirmed or set back";
+    V4 RepeatedRestores "cluster": "a key that was replaced with its sessions also ends the activations of an earlier restore of the same backup";
     V4 PublicCertificates "operations": "public certificates by ACME";
     V4 OwnerMails "operations": "mails to owners about problems of the cluster";
     V4 FormerNames "operations": "a node's former name stays in the API's certificate";

@@ -5,6 +5,7 @@ mod types {
     pub(super) mod commands;
     pub(super) mod dates;
     pub(super) mod entitlements;
+    pub(super) mod lapsed;
     pub(super) mod older;
     pub(super) mod rows;
     pub(super) mod seat_limit;
@@ -24,6 +25,7 @@ pub(crate) mod rules {
     pub(crate) mod branding;
     pub(crate) mod customer;
     pub(crate) mod dates;
+    pub(crate) mod lapsed;
     pub(crate) mod license;
     pub(crate) mod plan;
     pub(crate) mod product;
@@ -42,6 +44,7 @@ pub use types::commands::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, UpdateCustomer, UpdateLicense, UpdatePlan, UpdateProduct,
 };
 pub use types::dates::{Dates, Term};
+pub use types::lapsed::Lapsed;
 pub use types::older::{LicenseDates, PlanExtras, PlanUnits, SetLicense, SetPlan, SetPlanUnits};
 pub use types::rows::{
     Customer, Entitlement, Entitlements, HolderPolicy, License, LicenseStatus, OfflineMode, Plan, PlanTerms, Product,

@@ -2,6 +2,7 @@
 
 mod types {
     pub(super) mod epoch;
+    pub(super) mod lag;
     pub(super) mod rows;
 }
 
@@ -9,6 +10,7 @@ pub(crate) mod state;
 
 pub(crate) mod rules {
     pub(crate) mod clock_back;
+    pub(crate) mod clock_forward;
     pub(crate) mod epoch;
     pub(crate) mod nodes;
     pub(crate) mod read;
@@ -18,4 +20,5 @@ pub(crate) mod rules {
 pub(crate) mod laws;
 
 pub use types::epoch::{BeginEpoch, Epoch, EpochCause, FirstNode, UNSETTLED_FOR};
+pub use types::lag::ClockLag;
 pub use types::rows::{ApiToken, JoinToken, NewNode, Node, Scope};

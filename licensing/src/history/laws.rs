@@ -84,7 +84,8 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
             | Command::NoteUse { .. }
             | Command::CheckPermit(_)
             | Command::KeepTicket { .. }
-            | Command::PassOverTicket { .. },
+            | Command::PassOverTicket { .. }
+            | Command::NoteClockLag { .. },
             _,
         )
         | (_, Outcome::Rejected(Rejection::DocumentChanged) | Outcome::Permitted(_) | Outcome::Queued(_)) => 0,
@@ -108,7 +109,9 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
         (Command::SetPlan(_) | Command::SetPlanUnits(_) | Command::SetLicense(_), _) => 2,
         (Command::PutPlan(put), _) => 1 + put.settings.len(),
         (Command::PutLicense(put), _) => 1 + put.settings.len(),
-        (command, _) if command.installs_grant() => 1 + catalogue_changes(after) - before.catalogue_changes,
+        (command, _) if command.installs_grant() || step.set_back_to().is_some() => {
+            1 + catalogue_changes(after) - before.catalogue_changes
+        }
         // A new link to an account has a separate leaf too.
         (Command::SignInByProvider(_), _) => 1 + after.identities.links.iter().count().saturating_sub(before.links),
         (

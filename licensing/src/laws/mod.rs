@@ -26,6 +26,7 @@ use crate::ledger::Ledger;
 use crate::loan::laws::{loans_hold_a_seat, loans_outlast_their_tokens};
 use crate::people::laws::{an_owner_stays, customer_providers_sign_nobody_in, logins_are_of_enabled_people};
 use crate::seat::laws::assigned::{named_seats_are_assigned, never_overassigned, unassigned_at_once};
+use crate::seat::laws::lasting::ends_with_additions;
 use crate::seat::laws::machines::{few_computers_per_user, marks_are_kept, one_mark_per_holder};
 use crate::seat::laws::seats::{ghosts_hold_no_seat, live_or_ended, one_seat_per_holder};
 use crate::seat::laws::sessions::{never_expired_early, never_oversold, released_once, token_ends_first};
@@ -55,6 +56,7 @@ pub fn check_step(step: Step<'_>) -> Verdict {
     check_sharing(step)?;
     served_in_one_place(step.after, &step.before.used_at_sites)?;
     loans_hold_a_seat(step)?;
+    ends_with_additions(step)?;
     marks_are_kept(step)?;
     few_computers_per_user(step)?;
     never_overassigned(step)?;

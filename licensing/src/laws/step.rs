@@ -5,17 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::activation::{Activation, Turnover};
 use crate::answer::Answer;
 use crate::catalogue::{Dates, ExtraSeats, PreviousKey};
+use crate::cluster::ClockLag;
 use crate::command::{Command, Proposal};
 use crate::history::Retention;
 use crate::id::{ActivationNo, HolderKey, LicenseId, RequestId, Seq, SessionNo};
 use crate::ledger::Ledger;
-use crate::outcome::Applied;
+use crate::outcome::{Applied, Outcome};
 use crate::people::Person;
 use crate::seat::{Closing, Seats, Session, SessionComputer, SessionMachine};
 use crate::sharing::Tenure;
 use crate::sharing::laws::count::Shares;
 use crate::site::laws::{catalogue_changes, used_at_sites};
-use crate::time::{At, SessionTime};
+use crate::time::{At, SessionTime, Span};
+use crate::version::Feature;
 
 /// The data of the ledger before a step that its checks need.
 #[derive(Debug, Clone)]
@@ -38,6 +40,7 @@ pub struct Before {
     pub(crate) assigned: BTreeMap<LicenseId, BTreeSet<HolderKey>>,
     pub(crate) is_owned: bool,
     pub(crate) retention: Retention,
+    pub(crate) clock_lag: Option<ClockLag>,
     pub(crate) links: usize,
     pub(crate) catalogue_changes: usize,
     pub(crate) used_at_sites: BTreeMap<LicenseId, u32>,
@@ -101,6 +104,7 @@ impl Before {
                 .collect(),
             is_owned: ledger.people(None).any(Person::owns),
             retention: ledger.retention(),
+            clock_lag: ledger.clock_lag(),
             links: ledger.identities.links.iter().count(),
             catalogue_changes: catalogue_changes(ledger),
             used_at_sites: used_at_sites(ledger),
@@ -179,6 +183,20 @@ impl<'a> Step<'a> {
             .epoch()
             .filter(|epoch| epoch.number > self.before.seq.epoch());
         begun?.cause.set_back_to()
+    }
+
+    /// How far this step must move a term or a trial with this start; `None` if it keeps only its remaining time.
+    pub(crate) fn moves(self, start: At) -> Option<Span> {
+        if let Some(to) = self.set_back_to() {
+            return (start <= to && self.after.supports(Feature::ClockCorrections)).then(Span::default);
+        }
+        let is_applied = self.applied.outcome == Outcome::Done && !self.is_remembered();
+        Some(match (&self.proposal.command, self.before.clock_lag) {
+            (Command::StepClock { from, to }, Some(lag)) if is_applied && start >= lag.since => {
+                to.since(lag.moved_to.max(*from))
+            }
+            _ => Span::default(),
+        })
     }
 
     /// Whether the result is a stored one for a repeated request.

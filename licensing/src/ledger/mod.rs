@@ -19,8 +19,8 @@ use crate::activation::state::Activations;
 use crate::audit::AuditRecord;
 use crate::catalogue::Branding;
 use crate::catalogue::state::tables::Catalogue;
-use crate::cluster::Epoch;
 use crate::cluster::state::Members;
+use crate::cluster::{ClockLag, Epoch};
 use crate::command::{Entry, Proposal};
 use crate::digest::{Digest, Sum};
 use crate::document::Document;
@@ -65,6 +65,7 @@ pub struct Ledger {
     pub(crate) retention: Rows<Retention>,
     pub(crate) erasures: Rows<Erasure>,
     pub(crate) epochs: Rows<Epoch>,
+    pub(crate) clock_lag: Rows<ClockLag>,
     pub(crate) documents: Rows<Document>,
     pub(crate) site: Rows<Site>,
     pub(crate) texts: Texts,

@@ -41,6 +41,7 @@ pub(crate) mod rules {
 
 pub(crate) mod laws {
     pub(crate) mod assigned;
+    pub(crate) mod lasting;
     pub(crate) mod machines;
     pub(crate) mod seats;
     pub(crate) mod sessions;

@@ -45,6 +45,19 @@ pub(crate) fn license_settings() -> Vec<LicenseSetting> {
         LicenseSetting::ShowsNames(true),
         LicenseSetting::OwnUnits(Some(sharing::unit_terms().units.into())),
         LicenseSetting::ShownGroups(Some(std::sync::Arc::new(["cfd".into()].into()))),
+        LicenseSetting::Lapsed(Some(std::sync::Arc::new(licensing::catalogue::Lapsed {
+            seats: Some(licensing::catalogue::ExtraSeats {
+                license: LICENSE,
+                seats: 2,
+                until: LATER,
+            }),
+            additions: vec![licensing::sharing::Addition {
+                no: licensing::id::AdditionNo::new(9),
+                unit: "cores".into(),
+                count: 8,
+                until: LATER,
+            }],
+        }))),
     ]
 }
 
@@ -104,10 +117,11 @@ pub(super) fn commands() -> Vec<Command> {
         Command::PassOverTicket {
             ticket: TicketNo::new(9),
         },
+        Command::NoteClockLag { lags: true },
     ]
 }
 
-pub(crate) fn rows() -> [Row; 6] {
+pub(crate) fn rows() -> [Row; 7] {
     [
         Row::SettingsOfPlan(SettingsOfPlan {
             plan: PLAN,
@@ -136,6 +150,10 @@ pub(crate) fn rows() -> [Row; 6] {
         Row::SessionComputer(licensing::seat::SessionComputer {
             session: super::SESSION,
             mark: super::HOLDER,
+        }),
+        Row::ClockLag(licensing::cluster::ClockLag {
+            since: super::AT,
+            moved_to: LATER,
         }),
     ]
 }

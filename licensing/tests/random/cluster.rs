@@ -34,34 +34,12 @@ pub(crate) const CLUSTER: &[Maker] = &[
         api_url: "https://node.example".into(),
     }),
     Maker(2, |dice| Command::RemoveNode { node: node(dice) }),
-    Maker(1, |dice| Command::StepClock {
-        from: dice.ledger.at(),
-        to: dice.now,
-    }),
+    STEP,
     Maker(2, |dice| raise(1 + u32::from(dice.byte(3)))),
     Maker(1, |dice| Command::BeginEpoch {
         epoch: next_epoch(dice),
     }),
-    Maker(2, |dice| {
-        let to = At::from_ms(dice.now.ms() - 1_000 * u64::from(dice.below(300)));
-        let causes = [
-            EpochCause::Restored,
-            EpochCause::MajorityLost,
-            EpochCause::ClockSetBack { to },
-        ];
-        Command::BeginEpochFrom(BeginEpoch {
-            number: next_epoch(dice),
-            id: EpochId::from_bytes(dice.fresh()),
-            cause: causes[usize::from(dice.byte(3))],
-            continues_from: dice.ledger.at(),
-            node: if dice.one_in(2) {
-                FirstNode::Survivor(node(dice))
-            } else {
-                FirstNode::New(new_node(dice.byte(9)))
-            },
-            cluster: dice.maybe(|dice| ClusterId::from_bytes(dice.fresh())),
-        })
-    }),
+    EPOCH,
     Maker(1, |dice| {
         Command::SetBranding(SetBranding {
             if_version: dice.maybe(|dice| dice.byte(2).into()),
@@ -78,6 +56,34 @@ pub(crate) const CLUSTER: &[Maker] = &[
         })
     }),
 ];
+
+pub(super) const STEP: Maker = Maker(1, |dice| Command::StepClock {
+    from: dice.ledger.at(),
+    to: dice.now,
+});
+
+pub(super) const LAG: Maker = Maker(1, |dice| Command::NoteClockLag { lags: !dice.one_in(4) });
+
+pub(super) const EPOCH: Maker = Maker(2, |dice| {
+    let to = At::from_ms(dice.now.ms() - 1_000 * u64::from(dice.below(300)));
+    let causes = [
+        EpochCause::Restored,
+        EpochCause::MajorityLost,
+        EpochCause::ClockSetBack { to },
+    ];
+    Command::BeginEpochFrom(BeginEpoch {
+        number: next_epoch(dice),
+        id: EpochId::from_bytes(dice.fresh()),
+        cause: causes[usize::from(dice.byte(3))],
+        continues_from: dice.ledger.at(),
+        node: if dice.one_in(2) {
+            FirstNode::Survivor(node(dice))
+        } else {
+            FirstNode::New(new_node(dice.byte(9)))
+        },
+        cluster: dice.maybe(|dice| ClusterId::from_bytes(dice.fresh())),
+    })
+});
 
 /// The first command of a cluster.
 pub(crate) fn found() -> Command {

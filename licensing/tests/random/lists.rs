@@ -90,6 +90,9 @@ pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value 
                 ERASE,
                 sharing::RULES[0],
                 sharing::LOST_CONNECTION,
+                cluster::LAG,
+                cluster::STEP,
+                cluster::EPOCH,
             ]
             .into_iter()
             .nth(choice.into());

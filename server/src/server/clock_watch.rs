@@ -1,10 +1,15 @@
-//! Warns in the log if the cluster clock and the system clocks are far apart, and before something ends.
+//! Warns in the log if the cluster clock and the system clocks are far apart, and before something ends. It also tells
+//! the ledger while its clock lags.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use licensing::command::{Command, Proposal};
+use licensing::time::Span;
+use licensing::version::Feature;
 use raft::{Cluster, ClusterStatus};
 use tokio::time::{Instant, interval};
+use usher_api::clocks::{behind, needs_confirmation};
 use usher_api::http::time::Timestamp;
 use usher_node::signer::Signer;
 use usher_node::tls::ApiTls;
@@ -13,6 +18,9 @@ use crate::cluster::signers::Certificates;
 use crate::cluster::{clock, ends};
 
 const LOOK_EVERY: Duration = Duration::from_secs(5);
+
+/// The cluster clock steps forward if it is further behind, so a lag is not over until then.
+const CAUGHT_UP_WITHIN: Span = Span::from_secs(60);
 
 const CLOCKS_REPEATED_AFTER: Duration = Duration::from_secs(3_600);
 const ENDS_REPEATED_AFTER: Duration = Duration::from_secs(86_400);
@@ -24,6 +32,7 @@ pub(super) async fn run((cluster, signer, api_tls): (Cluster, Arc<Signer>, Optio
         looks.tick().await;
         let status = cluster.status();
         warn_of_clocks(&cluster, &status, &mut clocks_warned);
+        note_lag(&cluster, &status).await;
         if logged_at.elapsed() >= ENDS_REPEATED_AFTER {
             (logged, logged_at) = (Vec::new(), Instant::now());
         }
@@ -34,6 +43,19 @@ pub(super) async fn run((cluster, signer, api_tls): (Cluster, Arc<Signer>, Optio
             tracing::warn!("{warning}");
         }
         logged = warnings;
+    }
+}
+
+/// If the proposal fails, the next look repeats it.
+async fn note_lag(cluster: &Cluster, status: &ClusterStatus) {
+    let is_known = status.leader == Some(status.node) && status.system_time.is_some();
+    let (is_supported, lagged) =
+        cluster.ledger(|it| (it.supports(Feature::ClockCorrections), it.clock_lag().is_some()));
+    let lags = needs_confirmation(status) || (lagged && behind(status) > CAUGHT_UP_WITHIN);
+    if is_known && is_supported && lags != lagged {
+        _ = cluster
+            .propose(Proposal::by_system(Command::NoteClockLag { lags }))
+            .await;
     }
 }
 

@@ -20,6 +20,9 @@ use crate::version::Feature;
 /// How long a machine with an endless permit is a ghost after a check that found no seat for it.
 const ENDLESS_LISTED_FOR: Span = Span::from_secs(30 * 86_400);
 
+/// The precision of the times in a permit.
+const SECOND: Span = Span::from_secs(1);
+
 impl<'a> From<&'a CheckPermit> for Contact<'a> {
     fn from(check: &'a CheckPermit) -> Self {
         Self {
@@ -131,7 +134,7 @@ impl Ledger {
         if let Some(own) = self.activation_for(check.license, presented.activation, check.hardware) {
             return self.check_may_run(terms, own).map(|()| Seat::Own(own.no));
         }
-        let is_closed = presented.seq < self.turnover(check.license).closed_by;
+        let is_closed = self.is_before_closing(presented, self.turnover(check.license).closed_by);
         let is_spent = self
             .activations
             .recreated
@@ -151,10 +154,18 @@ impl Ledger {
         self.find_free_activation(terms, None)
     }
 
+    /// Whether a permit is older than the command that ended all activations of its license.
+    fn is_before_closing(&self, presented: Presented, closed_by: Seq) -> bool {
+        // Two restores of one backup count the same numbers, so only the time shows that a permit is of the first.
+        let epoch = self.epochs.get(closed_by.epoch());
+        let is_of_other_restore = epoch.is_some_and(|epoch| presented.activated_at.after(SECOND) <= epoch.began_at);
+        presented.seq < closed_by || (is_of_other_restore && self.supports(Feature::RepeatedRestores))
+    }
+
     /// Whether an activation was made in a part of the history that an epoch has lost. Any other missing one has ended.
     fn is_lost(&self, presented: Presented, command: Seq) -> bool {
         let (made_in, since) = (Seq::new(presented.activation.get()), presented.activated_at);
-        let made_by = since.after(Span::from_secs(1));
+        let made_by = since.after(SECOND);
         let mut later = self.epochs.iter().filter(|epoch| made_by > epoch.continues_from);
         // Two restores of one backup begin epochs with the same number.
         made_in >= command || later.any(|epoch| made_in.epoch() < epoch.number || made_by <= epoch.began_at)

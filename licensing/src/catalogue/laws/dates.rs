@@ -108,7 +108,8 @@ fn excess_ends(step: Step<'_>) -> Verdict {
 }
 
 /// TermStartsOnce: a term from first use starts with the first token or permit, and with nothing else. After that only
-/// an operator moves its end. Setting the clock back keeps what remains of it and of its late period.
+/// an operator moves its end, or the correction of a clock that was wrong at its start. If the clock is set back, such a
+/// term keeps what remains of it and of its late period.
 pub(crate) fn term_starts_once(step: Step<'_>) -> Verdict {
     let (after, at) = (step.after, step.after.at());
     for (license, was) in &step.before.licenses {
@@ -128,15 +129,17 @@ pub(crate) fn term_starts_once(step: Step<'_>) -> Verdict {
                 };
                 is_signed && end == Some(at.after(term.length).min(known.unwrap_or(At::MAX)))
             }
-            (Some(Some(_)), Some(_)) if step.set_back_to().is_some() => {
-                let remained = was
-                    .expires_at
-                    .map(|end| end.after(was.dates.late).since(step.before.at.max(step.at)));
-                remained == Some(last_moment(after, *license).since(at))
-            }
-            (Some(Some(_)), Some(_)) => (dates.term, end) == (was.dates.term, was.expires_at),
+            (Some(Some(start)), Some(moved)) => match step.moves(start) {
+                Some(by) => (moved, end) == (start.after(by), was.expires_at.map(|end| end.after(by))),
+                None => {
+                    let last = was.expires_at.map(|end| end.after(was.dates.late));
+                    let remained = last.map(|last| last.since(step.before.at.max(step.at)));
+                    remained == Some(last_moment(after, *license).since(at))
+                }
+            },
         };
-        require("TermStartsOnce", holds, || {
+        let keeps_length = was.dates.term.is_some_and(|was| was.length == term.length);
+        require("TermStartsOnce", holds && keeps_length, || {
             format!("{was:?} became {term:?} until {end:?} at {at:?}")
         })?;
     }

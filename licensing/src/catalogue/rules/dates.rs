@@ -71,6 +71,23 @@ impl Ledger {
         self.change_license_settings(license, &[LicenseSetting::Dates(dates)]);
     }
 
+    /// The licenses whose term from first use has started, with its start.
+    pub(crate) fn started_terms(&self) -> Vec<(LicenseId, At)> {
+        let start = |license| Some((license, self.catalogue.own_dates(license).term?.started_at?));
+        self.catalogue.settings.license_ids().filter_map(start).collect()
+    }
+
+    /// Gives a started term other dates, because the clock that measured it was wrong.
+    pub(crate) fn move_term(&mut self, license: LicenseId, started_at: At, moved_end: impl FnOnce(At) -> At) {
+        let mut dates = self.catalogue.own_dates(license);
+        let Some(term) = &mut dates.term else { return };
+        term.started_at = Some(started_at);
+        let mut row = self.catalogue.known_terms(license).license.clone();
+        row.expires_at = row.expires_at.map(moved_end);
+        self.catalogue.licenses.put(row);
+        self.put_dates(license, dates);
+    }
+
     /// Starts a license's term if it waits for the first grant. After a restore, a permit knows when the term ends.
     pub(crate) fn start_term(&mut self, license: LicenseId, known_end: Option<At>) {
         let mut dates = self.catalogue.own_dates(license);

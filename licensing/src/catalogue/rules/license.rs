@@ -25,6 +25,7 @@ impl Ledger {
                 Err(not_allowed("this setting changes only with the rules of the license"))
             }
             LicenseSetting::OwnUnits(_) => Err(not_allowed("this setting changes only with the units of the license")),
+            LicenseSetting::Lapsed(_) => Err(not_allowed("this setting changes only with the cluster clock")),
         };
         let settings = put.settings.iter().map(checked).collect::<Result<Vec<_>, _>>()?;
         let outcome = match &put.license {

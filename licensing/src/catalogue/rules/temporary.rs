@@ -21,6 +21,7 @@ impl Ledger {
         let license = self.standing_license(extra.license)?;
         check_version(Kind::License, if_version, license.version)?;
         self.catalogue.temporary.put_seats(extra);
+        self.change_lapsed(extra.license, |lapsed| lapsed.seats = None);
         Ok(self.change_license(license))
     }
 
@@ -77,9 +78,10 @@ impl Ledger {
     /// cluster, so that its readers need no rule of their own for it.
     pub(crate) fn end_temporary(&mut self, license: LicenseId) {
         let (at, temporary) = (self.meta.at, &self.catalogue.temporary);
-        let seats_are_over = temporary.seats.get(license).is_some_and(|row| row.until <= at);
+        let lapsed_seats = temporary.seats.get(license).filter(|row| row.until <= at).copied();
         let key_is_over = temporary.keys.get(license).is_some_and(|row| row.until <= at);
-        if seats_are_over && self.end_extra_seats(license).is_ok() {
+        if lapsed_seats.is_some() && self.end_extra_seats(license).is_ok() {
+            self.change_lapsed(license, |lapsed| lapsed.seats = lapsed_seats);
             let command = Command::EndExtraSeats { license };
             self.record(Actor::System, AuditEvent::Changed { command });
         }

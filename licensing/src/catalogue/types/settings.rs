@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::activation::ActivationTerms;
-use crate::catalogue::{CreateLicense, CreatePlan, Dates, PlanTerms, UpdateLicense, UpdatePlan};
+use crate::catalogue::{CreateLicense, CreatePlan, Dates, Lapsed, PlanTerms, UpdateLicense, UpdatePlan};
 use crate::id::{LicenseId, PlanId};
 use crate::sharing::{UnitTerms, Units};
 use crate::site::GrantedAddition;
@@ -140,6 +140,8 @@ settings! {
     OwnUnits(own_units: Option<Arc<Units>>) needs OwnUnits;
     /// Those groups of its rules that a user's token has shown.
     ShownGroups(shown_groups: Option<Arc<BTreeSet<Arc<str>>>>) needs RuleSettings;
+    /// Its extra seats and additions that have reached their date.
+    Lapsed(lapsed: Option<Arc<Lapsed>>) needs ClockCorrections;
 }
 
 impl PlanSettings {

@@ -1,12 +1,14 @@
 //! Sets the cluster clock back at the start of an epoch.
 //!
 //! Deadlines that the ledger calculated keep their remaining time, and past events are dated no later than the new time.
-//! Dates that people chose, such as the end of a license, stay as they are.
+//! Dates that people chose, such as the end of a license, stay as they are. So do terms, trials, loans and permits from before the
+//! new time: the clock was still right then.
 
 use crate::history::{DROPS_AFTER, History, days_before};
 use crate::ledger::Ledger;
 use crate::sharing::Tenure;
-use crate::time::{At, Hour};
+use crate::time::{At, Hour, SessionTime};
+use crate::version::Feature;
 
 /// The time step of second factors (RFC 6238).
 const TOTP_STEP_MS: u64 = 30_000;
@@ -15,9 +17,15 @@ const TOTP_STEP_MS: u64 = 30_000;
 struct SetBack {
     from: At,
     to: At,
+    keeps_earlier: bool,
 }
 
 impl SetBack {
+    /// Whether something with this start keeps its dates.
+    fn keeps(self, start: At) -> bool {
+        self.keeps_earlier && start <= self.to
+    }
+
     /// A deadline with the same remaining time. One that has passed stays passed.
     fn deadline(self, deadline: At) -> At {
         deadline.min(self.to.after(deadline.since(self.from)))
@@ -32,7 +40,11 @@ fn copies<'a, R: Clone + 'a>(rows: impl Iterator<Item = &'a R>) -> Vec<R> {
 impl Ledger {
     /// Sets the clock back. A time that is not earlier changes nothing.
     pub(crate) fn set_clock_back(&mut self, to: At) {
-        let back = SetBack { from: self.meta.at, to };
+        let back = SetBack {
+            from: self.meta.at,
+            to,
+            keeps_earlier: self.supports(Feature::ClockCorrections),
+        };
         if to >= back.from {
             return;
         }
@@ -42,13 +54,25 @@ impl Ledger {
         self.set_activations_back(back);
         self.set_access_back(back);
         self.set_history_back(to);
+        self.clock_lag.remove(());
+        self.return_granted_additions();
+        self.return_lapsed();
+    }
+
+    /// The earliest date on which session time can reach a deadline. Nothing that was signed outlasts its seat.
+    fn date_of(&self, deadline: SessionTime) -> At {
+        self.meta.at.after(deadline.since(self.meta.session_time))
     }
 
     fn set_seats_back(&mut self, back: SetBack) {
         for mut session in copies(self.sessions.live.iter()) {
+            session.grace_until = if self.loan(session.no).is_some() && back.keeps(session.granted_at) {
+                session.grace_until.min(self.date_of(session.deadline))
+            } else {
+                back.deadline(session.grace_until)
+            };
             session.granted_at = session.granted_at.min(back.to);
             session.beat_at = session.beat_at.min(back.to);
-            session.grace_until = back.deadline(session.grace_until);
             self.sessions.live.put(session);
         }
         for mut ghost in copies(self.ghosts.rows.iter()) {
@@ -74,28 +98,25 @@ impl Ledger {
 
     fn set_activations_back(&mut self, back: SetBack) {
         for mut row in copies(self.activations.rows.iter()) {
-            row.activated_at = row.activated_at.min(back.to);
-            row.seen_at = row.seen_at.min(back.to);
-            if row.permit_until < At::MAX {
-                row.permit_until = back.deadline(row.permit_until);
+            if !back.keeps(row.activated_at) {
+                row.trial_ends_at = row.trial_ends_at.map(|end| back.deadline(end));
             }
-            row.trial_ends_at = row.trial_ends_at.map(|end| back.deadline(end));
+            row.activated_at = row.activated_at.min(back.to);
+            row.permit_until = match row.permit_until {
+                At::MAX => At::MAX,
+                until if back.keeps(row.seen_at) => until.min(self.date_of(row.frees_at)),
+                until => back.deadline(until),
+            };
+            row.seen_at = row.seen_at.min(back.to);
             self.activations.put(row);
         }
-        for license in self.catalogue.settings.license_ids().collect::<Vec<_>>() {
-            let mut dates = self.catalogue.own_dates(license);
-            let Some(started_at) = dates.term.as_mut().and_then(|term| term.started_at.as_mut()) else {
-                continue;
-            };
-            *started_at = back.to.min(*started_at);
-            let mut row = self.catalogue.known_terms(license).license.clone();
+        for (license, started_at) in self.started_terms() {
             // What remains includes the late period, which must not begin again.
-            let moved = |end: At| back.deadline(end.after(dates.late)).ms();
-            row.expires_at = row
-                .expires_at
-                .map(|end| At::from_ms(moved(end).saturating_sub(dates.late.ms())));
-            self.catalogue.licenses.put(row);
-            self.put_dates(license, dates);
+            let late = self.catalogue.own_dates(license).late;
+            let moved = |end: At| At::from_ms(back.deadline(end.after(late)).ms().saturating_sub(late.ms()));
+            if !back.keeps(started_at) {
+                self.move_term(license, started_at.min(back.to), moved);
+            }
         }
     }
 

@@ -388,4 +388,8 @@ pub enum Command {
     PassOverTicket {
         ticket: TicketNo,
     },
+    /// The cluster clock has begun or ceased to wait for proof that the system clocks are right.
+    NoteClockLag {
+        lags: bool,
+    },
 }

@@ -227,6 +227,7 @@ impl Command {
             Self::Erase(_) => ("erase", Erasure, Nothing, Allowed, Adds::Needed, Effects),
             Self::PutRules(it) => ("set_rules", RuleSettings, License(it.license), Allowed, Adds::Rules(it.license, &it.rules), Parts),
             Self::PassOverTicket { .. } => ("pass_over_ticket", JobQueue, Nothing, Allowed, Adds::Nothing, Quiet),
+            Self::NoteClockLag { .. } => ("note_clock_lag", ClockCorrections, Nothing, Allowed, Adds::Nothing, Quiet),
         }
     }
 }

@@ -57,6 +57,7 @@ macro_rules! tables {
             44 "returned_permits" ReturnedPermits since V4: activation::ReturnedPermits(license: LicenseId) in activations.returned;
             45 "erasures" Erasures since V4: erasure::Erasure(no: Seq) in erasures;
             46 "session_computers" SessionComputers since V4: seat::SessionComputer(session: SessionNo) in machines.computers;
+            47 "clock_lag" ClockLag since V4: cluster::ClockLag in clock_lag;
         }
     };
 }

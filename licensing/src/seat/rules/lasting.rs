@@ -53,6 +53,7 @@ impl Ledger {
             return Ok(());
         }
         let seat = Charge::new(Counter::Seats, 1, Counting::Largest);
+        let mut first_excess: Option<(At, &Counter)> = None;
         for own in demand.into_iter().flat_map(Demand::unit_charges).chain([&seat]) {
             let mut reductions = self.reductions(terms, &own.counter);
             reductions.retain(|it| it.at < until);
@@ -72,14 +73,21 @@ impl Ledger {
                     };
                     charge.inspect(|charge| held.add(session.holder, charge));
                 }
-                if held.used(&Bucket::Total(own.counter.clone())) > left.into() {
-                    let counter = &own.counter;
-                    let problem = format!("give a date that is not after the end of the added {counter} that it needs");
-                    return Err(invalid("until", problem));
+                let is_first = first_excess.is_none_or(|(first, _)| at < first);
+                if is_first && held.used(&Bucket::Total(own.counter.clone())) > left.into() {
+                    first_excess = Some((at, &own.counter));
                 }
             }
         }
-        Ok(())
+        first_excess.map_or(Ok(()), |(at, counter)| {
+            let within = match at.since(self.meta.at).ms() / 3_600_000 {
+                0 | 1 => "less than 2 hours".to_owned(),
+                hours @ 2..48 => format!("{hours} hours"),
+                hours => format!("{} days", hours / 24),
+            };
+            let problem = format!("the added {counter} that the loan needs end in {within}; give an earlier date");
+            Err(invalid("until", problem))
+        })
     }
 
     /// The latest comes first.

@@ -203,7 +203,14 @@ impl Ledger {
         self.touch_queue(license);
     }
 
+    /// Stores a row that was made from [`Self::current_units`].
     pub(crate) fn put_units(&mut self, row: LicenseUnits) {
+        let stored = self.sharing.licenses.get(row.license).into_iter();
+        let ended = stored
+            .flat_map(|it| &it.additions)
+            .filter(|it| it.until <= self.meta.at);
+        let ended: Vec<_> = ended.cloned().collect();
+        self.change_lapsed(row.license, |lapsed| lapsed.additions.extend(ended));
         if row.own.is_empty() && row.additions.is_empty() {
             self.sharing.licenses.remove(row.license);
         } else {

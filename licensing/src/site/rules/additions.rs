@@ -10,6 +10,7 @@ use crate::sharing::COUNT_MAX;
 use crate::site::GrantedLicense;
 use crate::time::At;
 use crate::validate::SEATS_MAX;
+use crate::version::Feature;
 
 impl GrantedLicense {
     /// The license with its current additions counted in its seats and units. Each is reduced to what the largest
@@ -76,5 +77,42 @@ impl Ledger {
         }
         self.site.put(site);
         self.touch_queues(Some(plan));
+    }
+
+    /// After the clock was set back: returns the additions whose date has not come to their plans.
+    pub(crate) fn return_granted_additions(&mut self) {
+        let Some(mut site) = self
+            .site()
+            .filter(|_| self.supports(Feature::ClockCorrections))
+            .cloned()
+        else {
+            return;
+        };
+        // Without the row, the grant does not restrict the changes.
+        self.site.remove(());
+        for allotment in &mut site.allotments {
+            let (mut settings, mut seats) = (self.plan_settings(allotment.plan).clone(), 0);
+            let additions = settings.additions.iter_mut();
+            for early in additions.filter(|it| it.has_ended && it.until > self.meta.at) {
+                early.has_ended = false;
+                seats += early.seats;
+                for (name, unit) in settings.units.iter_mut().flat_map(|terms| &mut terms.units) {
+                    unit.amount += early.units.get(name).copied().unwrap_or(0);
+                }
+            }
+            let is_changed = settings != *self.plan_settings(allotment.plan);
+            let Some(row) = self.plan(allotment.plan).filter(|_| is_changed).cloned() else {
+                continue;
+            };
+            let mut terms = row.terms.clone();
+            terms.seats += seats;
+            allotment.limit += seats;
+            self.put_plan_settings(allotment.plan, settings);
+            self.set_granted_terms(row, terms);
+            // Pools without their own amount grow with the plan.
+            self.shrink_pools(allotment);
+            self.shrink_pool_units(allotment);
+        }
+        self.site.put(site);
     }
 }

@@ -430,11 +430,15 @@ impl World {
             ),
             "admit" => (Actor::System, self.admit(words)),
             "found" => (Actor::System, found(words)),
-            "step-clock" => (
+            "step-clock" => {
+                let from = self.ledger.at();
+                self.now = self.now.after(words.maybe_plain(1).map(span).unwrap_or_default());
+                (Actor::System, Command::StepClock { from, to: self.now })
+            }
+            "clock-lags" => (
                 Actor::System,
-                Command::StepClock {
-                    from: self.ledger.at(),
-                    to: self.now,
+                Command::NoteClockLag {
+                    lags: words.plain(1) == "yes",
                 },
             ),
             "extra-seats" | "end-extra-seats" | "replace-key" | "end-previous-key" => {

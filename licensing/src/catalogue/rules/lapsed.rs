@@ -1,0 +1,68 @@
+//! Keeps extra seats and additions that have reached their date, and returns them if the clock was wrong.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use crate::actor::Actor;
+use crate::catalogue::{Lapsed, LicenseSetting};
+use crate::command::Command;
+use crate::id::LicenseId;
+use crate::ledger::Ledger;
+use crate::sharing::{ADDITIONS_MAX, Addition, ChangeUnits, UnitChange};
+use crate::version::Feature;
+
+impl Ledger {
+    /// Changes what a license remembers.
+    pub(crate) fn change_lapsed(&mut self, license: LicenseId, change: impl FnOnce(&mut Lapsed)) {
+        let before = self.lapsed(license);
+        let mut lapsed = before.clone();
+        change(&mut lapsed);
+        lapsed.additions.sort_by_key(|it| Reverse(it.until));
+        lapsed.additions.truncate(ADDITIONS_MAX);
+        if lapsed != before && self.supports(Feature::ClockCorrections) {
+            let lapsed = (lapsed != Lapsed::default()).then(|| Arc::new(lapsed));
+            self.change_license_settings(license, &[LicenseSetting::Lapsed(lapsed)]);
+        }
+    }
+
+    /// After the clock was set back: returns all whose date has not come, as far as the plan and a grant have room.
+    pub(crate) fn return_lapsed(&mut self) {
+        let at = self.meta.at;
+        for license in self.catalogue.settings.license_ids().collect::<Vec<_>>() {
+            let mut early = Lapsed::default();
+            self.change_lapsed(license, |lapsed| {
+                early.seats = lapsed.seats.take_if(|it| it.until > at);
+                early.additions = lapsed.additions.extract_if(.., |it| it.until > at).collect();
+            });
+            if let Some(extra) = early.seats {
+                let if_version = None;
+                _ = self.run(Actor::System, &Command::SetExtraSeats { extra, if_version });
+            }
+            for addition in early.additions {
+                self.return_addition(license, addition);
+            }
+        }
+    }
+
+    /// The addition gets its own number again, by which people and payments know it.
+    fn return_addition(&mut self, license: LicenseId, Addition { no, unit, count, until }: Addition) {
+        let command = Command::ChangeUnits(Box::new(ChangeUnits {
+            license,
+            if_version: None,
+            change: UnitChange::Add { unit, count, until },
+        }));
+        if self.run(Actor::System, &command).is_ok() {
+            let mut row = self.current_units(license);
+            if let Some(added) = row.additions.last_mut() {
+                added.no = no;
+            }
+            row.additions.sort_by_key(|it| it.no);
+            self.put_units(row);
+        }
+    }
+
+    fn lapsed(&self, license: LicenseId) -> Lapsed {
+        let lapsed = self.catalogue.settings.of_license(license).lapsed;
+        lapsed.map(Arc::unwrap_or_clone).unwrap_or_default()
+    }
+}

@@ -1,0 +1,14 @@
+//! The time in which the cluster clock waits for proof that the system clocks are right.
+
+use serde::{Deserialize, Serialize};
+
+use crate::time::At;
+
+/// The cluster clock is far behind the system clocks, as after a long outage without a time server.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClockLag {
+    /// What began at this time or later was dated too early, if the system clocks are right.
+    pub since: At,
+    /// The time up to which steps have moved those dates. A repeated step moves nothing.
+    pub moved_to: At,
+}
