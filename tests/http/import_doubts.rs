@@ -1,6 +1,11 @@
 //! Rows that resemble a stored customer or license, and must neither change nor duplicate it.
 
+use std::io::{Cursor, Write};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
+use zip::write::SimpleFileOptions;
 
 use crate::import::import_with;
 use crate::moving_in::{lines, start};
@@ -138,5 +143,39 @@ async fn a_cell_or_column_with_two_meanings_is_refused() {
         ),
     ] {
         assert!(problem(&server, table).await.contains(expected), "{table}");
+    }
+}
+
+#[tokio::test]
+async fn a_formula_that_gives_zero_makes_no_license_endless() {
+    let (server, _) = start().await;
+    let texts = |texts: [&str; 2]| {
+        texts
+            .map(|it| format!("<table:table-cell><text:p>{it}</text:p></table:table-cell>"))
+            .concat()
+    };
+    let reference = r#"table:formula="of:=[.Z9]""#;
+    for (heading, formula, status) in [("Ends", reference, 400), ("Term", reference, 400), ("Ends", "", 200)] {
+        let content = format!(
+            r#"<table:table table:name="A"><table:table-row>{}</table:table-row><table:table-row>
+            <table:table-cell><text:p>R1</text:p></table:table-cell>
+            <table:table-cell {formula} office:value-type="float" office:value="0"/></table:table-row></table:table>"#,
+            texts(["Reference", heading])
+        );
+        let mut workbook = zip::ZipWriter::new(Cursor::new(Vec::new()));
+        workbook
+            .start_file("content.xml", SimpleFileOptions::default())
+            .unwrap();
+        workbook.write_all(content.as_bytes()).unwrap();
+        let file = STANDARD.encode(workbook.finish().unwrap().into_inner());
+        let answer = server
+            .post("/imports", json!({"file": file, "plan": "pro"}))
+            .await
+            .expect(status);
+        assert_eq!(
+            answer.to_string().contains("its formula gives 0"),
+            status == 400,
+            "{answer}"
+        );
     }
 }

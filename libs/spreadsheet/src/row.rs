@@ -27,6 +27,8 @@ pub struct Row {
     pub is_hidden: bool,
     /// Whether a workbook shows one of its values as struck through.
     pub is_struck: bool,
+    /// A bit for each column whose value is a formula's 0.
+    pub(crate) formula_zeros: u128,
     /// All values, one after the other.
     text: String,
     /// Where each value ends in `text`. The last value is not empty.
@@ -46,6 +48,11 @@ impl Row {
         let end = *self.ends.get(column)? as usize;
         let start = column.checked_sub(1).map_or(0, |before| self.ends[before] as usize);
         (start < end).then(|| &self.text[start..end])
+    }
+
+    /// Whether a value is 0 as the result of a formula. A reference to an empty cell gives that too.
+    pub fn is_formula_zero(&self, column: usize) -> bool {
+        self.formula_zeros & column_bit(column) != 0 && self.get(column).is_some_and(|text| text.parse() == Ok(0_u8))
     }
 
     /// The values with their columns.
@@ -104,6 +111,11 @@ impl Row {
     fn bytes(&self) -> usize {
         self.text.len() + self.ends.len() * size_of::<u32>()
     }
+}
+
+/// The last bit stands for all further columns.
+pub(crate) fn column_bit(column: usize) -> u128 {
+    1 << column.min(127)
 }
 
 /// Collects rows within the limits.

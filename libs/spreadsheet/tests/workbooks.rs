@@ -140,6 +140,26 @@ fn a_merged_cell_has_its_value_in_each_row_but_a_heading_does_not() {
 }
 
 #[test]
+fn the_zero_of_a_formula_is_told_from_a_written_one() {
+    let in_xlsx = "<row><c><f>Z9</f><v>0</v></c><c><v>0</v></c><c><f>Z9</f><v>1</v></c><c><f>Z9</f><v>0</v></c></row>";
+    let cell = |formula: &str, value: u8| {
+        format!(r#"<table:table-cell {formula} office:value-type="float" office:value="{value}"/>"#)
+    };
+    let formula = r#"table:formula="of:=[.Z9]""#;
+    let in_ods = [cell(formula, 0), cell("", 0), cell(formula, 1), cell(formula, 0)].concat();
+    for file in [
+        xlsx(in_xlsx),
+        ods(&format!("<table:table-row>{in_ods}</table:table-row>")),
+    ] {
+        let row = &table(&file, None).unwrap().rows[0];
+        assert_eq!(
+            [0, 1, 2, 3].map(|column| row.is_formula_zero(column)),
+            [true, false, false, true]
+        );
+    }
+}
+
+#[test]
 fn a_formula_without_a_result_is_no_empty_cell_and_no_zero() {
     let cells = r#"<row><c><f>1+1</f><v/></c><c><f>1+1</f><v>0</v></c><c t="str"><f>""</f><v/></c><c><v>0</v></c></row>
         <row><c><f>1+1</f></c></row>"#;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crate::fault::Fault;
-use crate::row::{COLUMNS_MAX, Row, collect};
+use crate::row::{COLUMNS_MAX, Row, collect, column_bit};
 
 /// The maximum number of merged cells, of hidden rows, and of unreadable cells.
 const MARKS_MAX: usize = 1 << 20;
@@ -15,6 +15,8 @@ pub(crate) struct Layout {
     merged: Vec<(u64, usize, u64)>,
     /// The row and the column of each cell whose stored value is misleading, and what stands for it.
     unreadable: Vec<(u64, usize, &'static str)>,
+    /// Rows with the bits of the columns in which a formula gives 0.
+    formula_zeros: Vec<(u64, u128)>,
     hidden_rows: Vec<u64>,
     pub(crate) hidden_columns: BTreeSet<usize>,
     pub(crate) strikes_by_rule: bool,
@@ -37,6 +39,14 @@ impl Layout {
         mark(&mut self.unreadable, (row, column, error))
     }
 
+    pub(super) fn note_formula_zero(&mut self, row: u64, column: usize) -> Result<(), Fault> {
+        let earlier = self
+            .formula_zeros
+            .pop_if(|(last, _)| *last == row)
+            .map_or(0, |(_, bits)| bits);
+        mark(&mut self.formula_zeros, (row, earlier | column_bit(column)))
+    }
+
     pub(super) fn hide_row(&mut self, row: u64) -> Result<(), Fault> {
         mark(&mut self.hidden_rows, row)
     }
@@ -53,6 +63,7 @@ impl Layout {
         self.unreadable.retain(|(row, ..)| *row > headings);
         self.unreadable.sort_unstable();
         self.merged.sort_unstable();
+        self.formula_zeros.sort_unstable();
         self.hidden_rows.sort_unstable();
         if !self.unreadable.is_empty() {
             let mut missing: BTreeSet<u64> = self.unreadable.iter().map(|(row, ..)| *row).collect();
@@ -74,6 +85,9 @@ impl Layout {
                 if let Some(value) = row.get(*column) {
                     covering.entry(*column).or_insert_with(|| (*last, value.to_owned()));
                 }
+            }
+            for (_, bits) in of_row(&self.formula_zeros, number, |(row, _)| *row) {
+                row.formula_zeros |= bits;
             }
             row.is_hidden |= self.hidden_rows.binary_search(&number).is_ok();
             Ok(row)

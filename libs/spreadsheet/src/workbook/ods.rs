@@ -14,7 +14,7 @@ use super::{CODE_DIGITS_MIN, SHEETS_MAX, Sheets, attribute, number};
 use crate::fault::Fault;
 use crate::formula::unguarded;
 use crate::numbers::{NOT_CALCULATED, PARTLY_STRUCK};
-use crate::row::{COLUMNS_MAX, Row};
+use crate::row::{COLUMNS_MAX, Row, column_bit};
 
 /// The maximum length of a cell's text.
 const CELL_BYTES_MAX: usize = 1 << 20;
@@ -129,10 +129,14 @@ impl<R: Read> Content<R> {
                         count(&tag, "table:number-rows-spanned")?,
                         attribute(&tag, "table:style-name")?,
                     );
+                    let has_formula = attribute(&tag, "table:formula")?.is_some();
                     let text = value.text(self.shown()?);
                     let end = cells.saturating_add(column).min(COLUMNS_MAX + 1);
                     if !pasted::trimmed(&text).is_empty() {
                         (column..end).try_for_each(|column| row.push(column, &text))?;
+                        if has_formula && text == "0" {
+                            (column..end).for_each(|column| row.formula_zeros |= column_bit(column));
+                        }
                         let style = style.as_ref().or(row_style.as_ref());
                         row.is_struck |= style.is_some_and(|style| self.struck.contains(style));
                         self.layout

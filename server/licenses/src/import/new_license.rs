@@ -70,7 +70,7 @@ impl NewLicenses {
             row.note("New licenses without an end in the table never end");
         }
         if row.get(Field::Ends) == Some("0") {
-            row.note("New licenses whose end is 0 never end; if that is a formula's result, recalculate the workbook");
+            row.note("New licenses whose end is 0 never end");
         }
         let create = CreateLicense {
             id: shown.id.0,

@@ -86,6 +86,11 @@ impl<'a> Row<'a> {
         Some(text.strip_prefix('\'').unwrap_or(text))
     }
 
+    fn is_formula_zero(self, field: Field) -> bool {
+        let place = self.sheet.columns.place(field);
+        place.is_some_and(|place| self.cells.is_formula_zero(place))
+    }
+
     /// The text in any column.
     pub(super) fn cell(self, at: usize) -> Option<&'a str> {
         self.cells.get(at)
@@ -107,6 +112,8 @@ impl<'a> Row<'a> {
                 "the workbook has no result for its formula; open it in a spreadsheet, calculate it and save it"
                     .to_owned(),
             )
+        } else if matches!(field, Field::Ends | Field::Term) && self.is_formula_zero(field) {
+            Err("its formula gives 0, which would mean no end; correct the formula, or write never".to_owned())
         } else if text == PARTLY_STRUCK {
             Err("a part of it is struck through; delete that part".to_owned())
         } else if is_error(text) {
