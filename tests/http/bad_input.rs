@@ -270,7 +270,7 @@ fn valid_for_moving_in(schema: &str) -> Option<Value> {
         }),
         "Extension" => json!({"expires_at": "2999-01-01T00:00:00Z", "by": "1y"}),
         "ErasureRequest" => json!({"customer": "crm-1", "person": "a@b.example"}),
-        "PersonalDataRequest" => json!({"customer": "crm-1", "person": "a@b.example", "cursor": "rows-1"}),
+        "PersonalDataRequest" => json!({"customer": "crm-1", "person": "a@b.example", "cursor": "rows-1-a"}),
         "LicenseMove" => json!({"customer": "crm-1"}),
         "VendorTimeZone" => json!({"time_zone": "UTC"}),
         _ => return None,

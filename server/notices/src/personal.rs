@@ -57,14 +57,14 @@ impl Personal for Delivery {
 }
 
 /// Their mails, and the events about them.
-pub async fn export(worker: &Worker, whose: &Whose) -> (Vec<Value>, Vec<Value>) {
+pub async fn export(worker: &Worker, whose: &Whose) -> (Vec<(DocumentId, Value)>, Vec<(DocumentId, Value)>) {
     let cluster = &worker.cluster;
     let mail = |mail: Message| json!({"kind": mail.kind, "to": mail.to, "state": mail.state, "created_at": Timestamp(mail.created_at)});
     let mails = personal::find::<Message>(cluster, whose).await.into_iter();
     let deliveries = personal::find::<Delivery>(cluster, whose).await.into_iter();
     (
-        mails.map(|stored| mail(stored.value)).collect(),
-        deliveries.map(|stored| stored.value.event()).collect(),
+        mails.map(|stored| (stored.id, mail(stored.value))).collect(),
+        deliveries.map(|stored| (stored.id, stored.value.event())).collect(),
     )
 }
 

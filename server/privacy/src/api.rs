@@ -129,7 +129,7 @@ async fn export_personal_data(
     if cursor.is_none() {
         note(&api, &caller, "export_personal_data", &subject, &whose).await?;
     }
-    let cursor = cursor.unwrap_or(Cursor::Rows(0));
+    let cursor = cursor.unwrap_or(Cursor::Rows(Default::default()));
     export::page(&api, &whose, cursor).await.map(Answer)
 }
 

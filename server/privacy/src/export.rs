@@ -1,18 +1,20 @@
 //! The data of a customer or a person as JSON. It has no passwords, keys or other secrets.
 
+use licensing::activation::Activation;
 use licensing::audit::{AuditEvent, AuditLeaf};
-use licensing::catalogue::{License, LicenseStatus};
+use licensing::catalogue::{Customer, License, LicenseStatus};
 use licensing::command::Command;
-use licensing::people::{Identity, Login, Person};
-use licensing::seat::ClientInfo;
-use licensing::sharing::{Requester, Subject};
+use licensing::id::{DocumentId, encode_base32};
+use licensing::people::{Identity, IdentityProvider, Login, Person, User};
+use licensing::seat::{Assignment, ClientInfo, Session};
+use licensing::sharing::{LicenseRules, Requester, Subject};
 use serde_json::{Value, json};
 use usher_api::auth::role::RoleName;
 use usher_api::http::problem::ApiError;
 use usher_api::{Api, Timestamp};
 use usher_node::personal::Whose;
 
-use crate::page::{Cursor, List, Page, PersonalData};
+use crate::page::{Cursor, Lists, Page, PersonalData, Place};
 use crate::records::Records;
 use crate::rows::{Rows, is_named, team_of};
 
@@ -26,11 +28,11 @@ const RECORDS_AT_ONCE: usize = 256;
 pub(crate) async fn page(api: &Api, whose: &Whose, cursor: Cursor) -> Result<PersonalData, ApiError> {
     let (mut records, mut page) = (Records::new(api, whose), Page::new(api));
     let from = match cursor {
-        Cursor::Rows(skipped) => {
+        Cursor::Rows(from) => {
             // The rows are found by all records.
             records.read(api, |_| false).await?;
             let rows = Rows::of(api, whose, &records).await;
-            if let Some(next) = add_rows(api, whose, &rows, &mut page, skipped).await? {
+            if let Some(next) = add_rows(api, whose, &rows, &mut page, from).await? {
                 return Ok(page.finish(Some(next)));
             }
             0
@@ -76,71 +78,103 @@ async fn add_rows(
     whose: &Whose,
     rows: &Rows,
     page: &mut Page,
-    skipped: usize,
+    from: Place,
 ) -> Result<Option<Cursor>, ApiError> {
     let (mails, webhook_events) = usher_notices::personal::export(&api.worker(), whose).await;
     let (payments, subscriptions) = usher_billing::api::sales_of(api, &whose.customers).await;
-    let customers = rows.customers.iter().map(|row| {
-        json!({
-            "id": row.id.to_string(), "name": row.name, "email": row.email, "reference": row.reference,
-            "created_at": Timestamp(row.created_at),
-        })
-    });
-    let computers = rows.activations.iter().map(|row| {
-        json!({
-            "license": row.license.to_string(), "client": client(row.client.as_deref()),
-            "activated_at": Timestamp(row.activated_at), "seen_at": Timestamp(row.seen_at),
-        })
-    });
-    let sessions = rows.sessions.iter().map(|(row, user)| {
-        let user = user
-            .as_ref()
-            .map(|it| json!({"issuer": it.issuer, "account": it.account, "email": it.email}));
-        let reported = row.client.as_ref().map(|it| it.info());
-        json!({
-            "license": row.license.to_string(), "client": client(reported.as_ref()), "user": user,
-            "granted_at": Timestamp(row.granted_at),
-        })
-    });
-    let holdings = rows.holdings.iter().map(|row| &row.demand.requester);
-    let seats = rows.assignments.iter().map(|row| {
-            json!({"license": row.license.to_string(), "email": row.email, "assigned_at": Timestamp(row.assigned_at)})
-        });
-    let rules = rows.rules.iter().map(|row| {
+    let rules = |row: &LicenseRules| {
         let team = api.cluster().ledger(|ledger| team_of(ledger, row.license));
-        let theirs = row
-            .rules
-            .subjects()
-            .filter(|it| !whose.customers.is_empty() || is_named(whose, it, team));
+        let subjects = row.rules.subjects();
+        let theirs = subjects.filter(|it| !whose.customers.is_empty() || is_named(whose, it, team));
         json!({"license": row.license.to_string(), "values": theirs.filter_map(Subject::text).collect::<Vec<_>>()})
-    });
-    let providers = (rows.providers.iter()).map(|row| json!({"name": row.name, "issuer": row.issuer}));
-    let shares = holdings.chain(rows.tickets.iter().map(|row| &row.demand.requester));
-    // The lists that change most often come last, because a change between two pages shifts the rows after it.
-    let all = in_list(|it| &mut it.customers, customers)
-        .chain(in_list(|it| &mut it.people, rows.people.iter().map(person)))
-        .chain(in_list(|it| &mut it.identity_providers, providers))
-        .chain(in_list(|it| &mut it.licenses, rows.licenses.iter().map(license)))
-        .chain(in_list(|it| &mut it.payments, payments))
-        .chain(in_list(|it| &mut it.subscriptions, subscriptions))
-        .chain(in_list(|it| &mut it.rules, rules))
-        .chain(in_list(|it| &mut it.named_seats, seats))
-        .chain(in_list(|it| &mut it.computers, computers))
-        .chain(in_list(|it| &mut it.mails, mails))
-        .chain(in_list(|it| &mut it.webhook_events, webhook_events))
-        .chain(in_list(|it| &mut it.sessions, sessions))
-        .chain(in_list(|it| &mut it.shares, shares.map(share)));
-    for (place, (list, item)) in all.enumerate().skip(skipped) {
-        if page.is_full() {
-            return Ok(Some(Cursor::Rows(place)));
-        }
-        page.add(list, &item)?;
-    }
-    Ok(None)
+    };
+    let number = |no: u64| format!("{no:020}");
+    let (sale, document) = (
+        |it: &Value| it["id"].as_str().unwrap_or_default().to_owned(),
+        |it: &(DocumentId, Value)| it.0.to_string(),
+    );
+    let seat = |it: &Assignment| format!("{}{}", it.license, encode_base32(it.holder.as_bytes()));
+    let activation = |it: &Activation| format!("{}{}", it.license, number(it.no.get()));
+    let mut lists = Lists::new(page, from);
+    lists.add(
+        |it| &mut it.customers,
+        &rows.customers,
+        |it| it.id.to_string(),
+        customer,
+    )?;
+    lists.add(|it| &mut it.people, &rows.people, |it| it.0.id.to_string(), person)?;
+    lists.add(
+        |it| &mut it.identity_providers,
+        &rows.providers,
+        |it| it.id.to_string(),
+        provider,
+    )?;
+    lists.add(|it| &mut it.licenses, &rows.licenses, |it| it.id.to_string(), license)?;
+    lists.add(|it| &mut it.payments, &payments, sale, Value::clone)?;
+    lists.add(|it| &mut it.subscriptions, &subscriptions, sale, Value::clone)?;
+    lists.add(|it| &mut it.rules, &rows.rules, |it| it.license.to_string(), rules)?;
+    lists.add(|it| &mut it.named_seats, &rows.assignments, seat, named_seat)?;
+    lists.add(|it| &mut it.computers, &rows.activations, activation, computer)?;
+    lists.add(|it| &mut it.mails, &mails, document, |it| it.1.clone())?;
+    lists.add(
+        |it| &mut it.webhook_events,
+        &webhook_events,
+        document,
+        |it| it.1.clone(),
+    )?;
+    // A ticket can become a session between two pages, and is then exported twice rather than never.
+    lists.add(
+        |it| &mut it.shares,
+        &rows.tickets,
+        |it| number(it.no.get()),
+        |it| share(&it.demand.requester),
+    )?;
+    lists.add(
+        |it| &mut it.shares,
+        &rows.holdings,
+        |it| number(it.session.get()),
+        |it| share(&it.demand.requester),
+    )?;
+    lists.add(
+        |it| &mut it.sessions,
+        &rows.sessions,
+        |it| number(it.0.no.get()),
+        session,
+    )?;
+    Ok(lists.next.map(Cursor::Rows))
 }
 
-fn in_list(list: List, items: impl IntoIterator<Item = Value>) -> impl Iterator<Item = (List, Value)> {
-    items.into_iter().map(move |item| (list, item))
+fn customer(row: &Customer) -> Value {
+    json!({
+        "id": row.id.to_string(), "name": row.name, "email": row.email, "reference": row.reference,
+        "created_at": Timestamp(row.created_at),
+    })
+}
+
+fn provider(row: &IdentityProvider) -> Value {
+    json!({"name": row.name, "issuer": row.issuer})
+}
+
+fn named_seat(row: &Assignment) -> Value {
+    json!({"license": row.license.to_string(), "email": row.email, "assigned_at": Timestamp(row.assigned_at)})
+}
+
+fn computer(row: &Activation) -> Value {
+    json!({
+        "license": row.license.to_string(), "client": client(row.client.as_deref()),
+        "activated_at": Timestamp(row.activated_at), "seen_at": Timestamp(row.seen_at),
+    })
+}
+
+fn session((row, user): &(Session, Option<User>)) -> Value {
+    let user = user
+        .as_ref()
+        .map(|it| json!({"issuer": it.issuer, "account": it.account, "email": it.email}));
+    let reported = row.client.as_ref().map(|it| it.info());
+    json!({
+        "license": row.license.to_string(), "client": client(reported.as_ref()), "user": user,
+        "granted_at": Timestamp(row.granted_at),
+    })
 }
 
 /// What the audit log otherwise shows only in the bytes of a record.

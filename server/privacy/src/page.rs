@@ -57,11 +57,14 @@ pub(crate) struct PersonalData {
     next_cursor: Option<String>,
 }
 
+/// The number of a list, and the key of a row in it. Rows that come and go between two pages move no other row.
+pub(crate) type Place = (usize, String);
+
 /// Where a page begins.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Cursor {
-    /// After this many rows.
-    Rows(usize),
+    /// At this row, or at the next one if it is gone.
+    Rows(Place),
     /// At the audit record with this index.
     Records(u64),
 }
@@ -69,7 +72,7 @@ pub(crate) enum Cursor {
 impl fmt::Display for Cursor {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Rows(count) => write!(out, "rows-{count}"),
+            Self::Rows((list, key)) => write!(out, "rows-{list}-{key}"),
             Self::Records(index) => write!(out, "records-{index}"),
         }
     }
@@ -80,7 +83,9 @@ impl FromStr for Cursor {
 
     fn from_str(text: &str) -> Result<Self, ApiError> {
         let cursor = match text.split_once('-') {
-            Some(("rows", count)) => count.parse().ok().map(Self::Rows),
+            Some(("rows", place)) => {
+                (place.split_once('-')).and_then(|(list, key)| Some(Self::Rows((list.parse().ok()?, key.to_owned()))))
+            }
             Some(("records", index)) => index.parse().ok().map(Self::Records),
             _ => None,
         };
@@ -121,5 +126,87 @@ impl Page {
             next_cursor: next.map(|cursor| cursor.to_string()),
             ..self.data
         }
+    }
+}
+
+/// Adds lists of rows to a page, from a place on. The lists must come in the same order for every page.
+pub(crate) struct Lists<'a> {
+    page: &'a mut Page,
+    from: Place,
+    added: usize,
+    /// The first row that did not fit.
+    pub(crate) next: Option<Place>,
+}
+
+impl<'a> Lists<'a> {
+    pub(crate) const fn new(page: &'a mut Page, from: Place) -> Self {
+        Self {
+            page,
+            from,
+            added: 0,
+            next: None,
+        }
+    }
+
+    /// `key` tells the rows of the list apart. It appears in cursors, so it is never personal.
+    pub(crate) fn add<T>(
+        &mut self,
+        list: List,
+        rows: &[T],
+        key: impl Fn(&T) -> String,
+        show: impl Fn(&T) -> Value,
+    ) -> Result<(), ApiError> {
+        self.added += 1;
+        if self.next.is_some() {
+            return Ok(());
+        }
+        let placed = rows.iter().map(|row| ((self.added, key(row)), row));
+        let mut placed: Vec<_> = placed.filter(|(place, _)| *place >= self.from).collect();
+        placed.sort_by(|one, other| one.0.cmp(&other.0));
+        for (place, row) in placed {
+            if self.page.is_full() {
+                self.next = Some(place);
+                break;
+            }
+            self.page.add(list, &show(row))?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    /// The sessions on a page with room for two rows, and the next cursor.
+    fn page(cursor: &str, computers: &[u8], sessions: &[u8]) -> (String, Option<String>) {
+        let mut page = Page {
+            data: PersonalData::default(),
+            bytes_left: 2,
+        };
+        let Ok(Cursor::Rows(from)) = cursor.parse() else {
+            panic!("{cursor}")
+        };
+        let mut lists = Lists::new(&mut page, from);
+        lists
+            .add(|it| &mut it.computers, computers, u8::to_string, |row| json!(row))
+            .unwrap();
+        lists
+            .add(|it| &mut it.sessions, sessions, u8::to_string, |row| json!(row))
+            .unwrap();
+        let next = lists.next.map(Cursor::Rows);
+        let data = page.finish(next);
+        (json!(data.sessions).to_string(), data.next_cursor)
+    }
+
+    #[test]
+    fn rows_that_end_between_two_pages_hide_no_other_row() {
+        let (first, cursor) = page("rows-0-", &[9], &[4, 3, 2, 1]);
+        let cursor = cursor.unwrap();
+        assert_eq!(first, "[1]");
+        assert_eq!(page(&cursor, &[], &[3, 2]), ("[2,3]".to_owned(), None));
+        assert_eq!(page(&cursor, &[7, 8, 9], &[1, 3, 4]), ("[3,4]".to_owned(), None));
     }
 }
