@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::node::{Node, token_of};
 use crate::ports::reserve_ports;
-use crate::usher::{Dev, Ended, Process, command, directory, post, shown, wait_for};
+use crate::usher::{Dev, Ended, Process, command, directory, post, post_with, shown, wait_for};
 
 /// A directory with the recovery key `key`, in which the commands run.
 struct Place {
@@ -227,6 +227,51 @@ fn a_restore_by_the_settings_that_was_refused_does_not_happen_later() {
     wait_for("the restore", || {
         (new.ask("product list", &token).code == 0).then_some(())
     });
+}
+
+#[test]
+fn a_permit_stays_while_a_restore_lacks_its_change_of_plan() {
+    let place = Place::new();
+    let dev = place.server("");
+    dev.usher("plan create coditect desk --seat activation").expect_code(0);
+    let backup = create(&dev);
+    let licenses = dev.usher("license list -o json").expect_code(0).json();
+    let change = format!(
+        "license update {} --plan desk",
+        licenses["items"][0]["id"].as_str().unwrap()
+    );
+    dev.usher(&change).expect_code(0);
+    let hardware = [1, 2, 3].map(|part| format!("{part:032x}")).join(",");
+    let call = |dev: &Dev, path: &str, body: Value| {
+        let headers = format!("Usher-Protocol: 2\r\nUsher-Hardware: {hardware}\r\n");
+        let (_, answer) = post_with(dev.fact("url"), path, &headers, &body);
+        serde_json::from_str::<Value>(&answer).unwrap()
+    };
+    let acquire = json!({"license_key": dev.fact("license_key"), "hardware_id": "one-laptop"});
+    let permit = call(&dev, "/api/v1/licenses/acquire", acquire)["permit"].clone();
+    drop(dev);
+
+    fs::rename(place.path("data"), place.path("lost")).unwrap();
+    let restore = format!(
+        "backup restore {} --key-file key --data data --now {} --api-listen 127.0.0.1:1 --peer-listen 127.0.0.1:2",
+        backup["location"].as_str().unwrap(),
+        now()
+    );
+    place.usher(&restore).expect_code(0);
+    for name in ["dev.json", "dev-root.key.json"] {
+        fs::copy(place.path("lost").join(name), place.path("data").join(name)).unwrap();
+    }
+    let dev = place.server("");
+    let check = || {
+        call(
+            &dev,
+            "/api/v1/activations/check",
+            json!({"permit": permit, "hardware_id": "one-laptop"}),
+        )
+    };
+    assert_eq!(check()["code"], "RECENTLY_RESTORED");
+    dev.usher(&change).expect_code(0);
+    assert!(check()["permit"].is_string());
 }
 
 #[test]

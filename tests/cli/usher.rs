@@ -199,12 +199,19 @@ impl Dev {
 
 /// Posts JSON without the client under test.
 pub(crate) fn post(url: &str, path: &str, body: &Value) -> String {
+    let (head, body) = post_with(url, path, "", body);
+    assert!(head.starts_with("HTTP/1.1 200"), "{head}\n\n{body}");
+    body
+}
+
+/// The head and the body of any answer to a request with further header lines.
+pub(crate) fn post_with(url: &str, path: &str, headers: &str, body: &Value) -> (String, String) {
     use std::io::{Read, Write};
     let address = url.strip_prefix("http://").unwrap();
     let mut stream = std::net::TcpStream::connect(address).unwrap();
     stream.set_read_timeout(Some(DEADLINE)).unwrap();
     let body = body.to_string();
-    let head = format!("POST {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n");
+    let head = format!("POST {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n{headers}");
     let head = format!(
         "{head}Content-Type: application/json\r\nContent-Length: {}\r\n\r\n",
         body.len()
@@ -213,8 +220,7 @@ pub(crate) fn post(url: &str, path: &str, body: &Value) -> String {
     let mut answer = String::new();
     stream.read_to_string(&mut answer).unwrap();
     let (head, body) = answer.split_once("\r\n\r\n").unwrap();
-    assert!(head.starts_with("HTTP/1.1 200"), "{answer}");
-    body.to_owned()
+    (head.to_owned(), body.to_owned())
 }
 
 /// Replaces values that differ between runs with others of the same length, so that columns stay aligned.

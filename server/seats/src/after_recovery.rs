@@ -17,15 +17,18 @@ pub(crate) fn soften(api: &Api, error: ApiError) -> ApiError {
     let code = error.code();
     let is_final = code.name().starts_with("LICENSE_")
         || matches!(code, Code::SeatNotAssigned | Code::DeniedByRule | Code::UpdatesEnded);
-    if !is_final || api.cluster().ledger(Ledger::unsettled_until).is_none() {
-        return error;
-    }
+    let softened = is_final.then(|| if_restored(api, code.title()));
+    softened.flatten().unwrap_or(error)
+}
+
+/// The temporary refusal for a problem that a lost change may have caused.
+pub(crate) fn if_restored(api: &Api, problem: &str) -> Option<ApiError> {
+    api.cluster().ledger(Ledger::unsettled_until)?;
     let detail = format!(
-        "{}. However, the license server was restored recently and may lack the latest changes. Try again later, or ask \
-         the vendor.",
-        code.title()
+        "{problem}. However, the license server was restored recently and may lack the latest changes. Try again later, \
+         or ask the vendor."
     );
-    ApiError::new(Code::RecentlyRestored, detail).retry_after(ASK_AGAIN_AFTER)
+    Some(ApiError::new(Code::RecentlyRestored, detail).retry_after(ASK_AGAIN_AFTER))
 }
 
 /// The answer to an unknown key while the cluster has no license at all.

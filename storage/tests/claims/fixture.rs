@@ -1,4 +1,4 @@
-//! Data directories of all released formats are stored in `tests/fixtures/` and must always open.
+//! A data directory of format 1 is stored in `tests/fixtures/` and must always open.
 
 use std::fs;
 use std::path::{Path, PathBuf};

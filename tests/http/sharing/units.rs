@@ -96,6 +96,11 @@ async fn the_token_of_a_scheduler_counts_what_is_free_and_does_nothing_else() {
     assert_eq!(free("cores").await.expect(200)["free"], 5);
     assert_eq!(free("seats").await.expect(200)["free"], 99);
     assert_eq!(field_of(free("gpus").await), "unit");
+    for (seats, cores) in [(1, 0), (2, 5)] {
+        let license = format!("/licenses/{}", pool.sold.license);
+        server.patch(&license, json!({"seats": seats})).await.expect(200);
+        assert_eq!(free("cores").await.expect(200)["free"], cores);
+    }
 
     let read = server.client.get(server.url(&pool.path("units"))).bearer_auth(&token);
     Answer::of(read).await.expect(401);

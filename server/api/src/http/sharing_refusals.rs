@@ -65,6 +65,9 @@ pub(super) fn too_large(counter: &Counter, wanted: u32, most: u32, rule: Option<
     let why = match (rule, counter) {
         (Some(rule), _) => format!("rule {rule} of the license allows you at most {most}"),
         (None, Counter::Seats) => "all seats of the license are reserved for others".to_owned(),
+        (None, Counter::Unit(unit)) if most == 0 => {
+            format!("the license has no {unit}, or all are reserved for others")
+        }
         (None, Counter::Unit(_) | Counter::Limit(_)) => format!("the license can give you at most {most}"),
     };
     let advice = if most == 0 { "Ask" } else { "Use fewer, or ask" };

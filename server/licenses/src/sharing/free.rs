@@ -95,7 +95,8 @@ pub(super) struct FreeRequest {
 #[schema(as = Free)]
 pub(super) struct FreeCount {
     unit: String,
-    /// What a request without a reservation, or one of the group, can get now; 0 while the license cannot be used.
+    /// What a request without a reservation, or one of the group, can get now; 0 while the license cannot be used or has no
+    /// free seat.
     free: u32,
     /// All that the license has now, with its additions.
     amount: u32,
@@ -144,7 +145,10 @@ fn free(ledger: &Ledger, license: LicenseId, name: &str, group: Option<&str>) ->
         let end = row.expires_at.map(|end| end.after(ledger.dates(license).late));
         row.status == LicenseStatus::Active && row.starts_at <= ledger.at() && end.is_none_or(|end| end > ledger.at())
     });
-    let free = if is_usable && !ledger.is_at_site(license) {
+    // A job on another computer needs a seat too.
+    let seats = ledger.level(license, &Counter::Seats, group);
+    let has_seat = seats.is_none_or(|(level, of_group)| level.free + of_group > 0);
+    let free = if is_usable && has_seat && !ledger.is_at_site(license) {
         let left = |name| ledger.left_by_maxima(license, name, group).unwrap_or(u32::MAX);
         ((level.free + of_group).min(left(unit)) / cost).min(left(name))
     } else {

@@ -33,6 +33,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::hardware::Candidates;
 use super::permit::{Asked, Permit, permit, recognise};
 use crate::acquire::license_of;
+use crate::after_recovery::if_restored;
 use crate::after_recovery::soften;
 use crate::call::by_client;
 use crate::headers::ClientHeaders;
@@ -185,6 +186,11 @@ async fn explained(api: &Api, license: LicenseId, presented: Presented, rejectio
         && let Some(reason) = activation_ends::reason(api, license, presented).await
     {
         return ended_because(reason, api.cluster().ledger(|ledger| ledger.is_trial(license)));
+    }
+    if matches!(rejection, Rejection::NotFound { kind: Kind::Activation })
+        && let Some(error) = if_restored(api, "The plan of this license activates no computers")
+    {
+        return error;
     }
     refused(api, rejection, |_| Some(license)).machines(Vec::new())
 }

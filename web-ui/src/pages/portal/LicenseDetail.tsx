@@ -211,16 +211,16 @@ function Shown({ license }: { license: License }) {
 
 function EndedUpdates({ license: { id, updates_until: until }, isAdmin }: { license: License; isAdmin: boolean }) {
   const { open } = useDialog<`updates:${string}`>();
-  const renewal = useQuery({ ...billing.ofLicense(id), enabled: isAdmin }).data?.renewal;
+  const { data: sold, isLoading } = useQuery({ ...billing.ofLicense(id), enabled: isAdmin });
+  const isForSale = Boolean(sold?.renewal && sold.offer?.renewal_prices.length);
   if (!until || Date.parse(until) > Date.now()) return null;
   return (
     <Callout tone="warn" title={`Your updates ended on ${dateText(until, UTC)}`}>
       <div>Versions that were released until then keep working.</div>
-      {renewal && (
-        <div>
-          <Button onClick={() => open(`updates:${id}`)}>Get newer versions</Button>
-        </div>
-      )}
+      <div>
+        {isForSale && <Button onClick={() => open(`updates:${id}`)}>Get newer versions</Button>}
+        {!isForSale && !isLoading && `For newer versions, ask ${isAdmin ? 'the vendor' : 'an admin of your team'}.`}
+      </div>
     </Callout>
   );
 }
