@@ -102,6 +102,19 @@ fn is_milder_now(outcome: &Outcome) -> bool {
     }
 }
 
+/// From version 4, loans and permits end with the seats and the additions that they need.
+fn ends_earlier_now(ledger: &Ledger, new: &Outcome, old: &Outcome) -> bool {
+    match (new, old) {
+        (Outcome::Rejected(Rejection::InvalidField { problem, .. }), _) => problem.contains("that the loan needs"),
+        (Outcome::Permitted(new), Outcome::Permitted(old)) => {
+            let may_lose_seat =
+                ledger.extra_seats(new.license).is_some() || ledger.over_seats_for(new.license).is_some();
+            may_lose_seat && new.until.unwrap_or(At::MAX) < old.until.unwrap_or(At::MAX)
+        }
+        _ => false,
+    }
+}
+
 /// From version 4, a reservation serves only those sessions of a holder that match it.
 fn has_holder_beside_reservations(ledger: &Ledger) -> bool {
     ledger.licenses(None).any(|license| {
@@ -148,7 +161,8 @@ proptest! {
 
                 let (expected, found) = (results(&mut old, at, asked), results(&mut new, at, newest));
                 let differs = found != expected || turns(&old) != turns(&new);
-                if differs && (had_saving || turns(&old).contains(&Turn::Saving) || is_milder_now(&expected.0)) {
+                let is_meant = is_milder_now(&expected.0) || ends_earlier_now(&new, &found.0, &expected.0);
+                if differs && (had_saving || turns(&old).contains(&Turn::Saving) || is_meant) {
                     return Ok(());
                 }
                 prop_assert_eq!(&found, &expected, "after {:?}", asked_before);
