@@ -19,7 +19,7 @@ import sys
 import suites
 from sources import ROOT, cargo_environment, copy_tree, planted_sources, read_bugs
 
-LEDGER_TESTS = ["the_laws_of_sharing_hold", "running_permits_never_exceed"]
+LEDGER_TESTS = ["the_laws_of_sharing_hold", "running_permits_never_exceed", "the_laws_hold_while_dates_pass"]
 SWITCH_FILE = "licensing/src/lib.rs"
 SWITCH = """
 /// Whether the bug of this name is enabled. Only copies of the sources with planted bugs have this function.

@@ -18,6 +18,7 @@ mod lookup;
 mod merkle;
 mod model;
 mod naive;
+mod passing_dates;
 mod people;
 mod permits;
 mod provider_scopes;

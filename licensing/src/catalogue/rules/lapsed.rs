@@ -25,6 +25,18 @@ impl Ledger {
         }
     }
 
+    /// Before the clock is set back: removes the ended additions that are still stored, so that they too need room to return.
+    pub(crate) fn collect_lapsed(&mut self) {
+        let rows = self
+            .sharing
+            .licenses
+            .iter()
+            .filter(|_| self.supports(Feature::ClockCorrections));
+        for license in rows.map(|row| row.license).collect::<Vec<_>>() {
+            self.put_units(self.current_units(license));
+        }
+    }
+
     /// After the clock was set back: returns all whose date has not come, as far as the plan and a grant have room.
     pub(crate) fn return_lapsed(&mut self) {
         let at = self.meta.at;

@@ -48,6 +48,7 @@ impl Ledger {
         if to >= back.from {
             return;
         }
+        self.collect_lapsed();
         self.meta.at = to;
         self.set_seats_back(back);
         self.set_sharing_back(back);
