@@ -68,8 +68,13 @@ pub(crate) fn permit_keeps_its_seat(step: Step<'_>) -> Verdict {
         let holds = match after.activation(row.license, row.no) {
             Some(kept) => {
                 let is_extended = matches!(command, Command::ExtendTrial { activation, .. } if *activation == row.no);
-                let is_moved = |by| kept.trial_ends_at == row.trial_ends_at.map(|end| end.after(by));
-                let is_trial_kept = is_extended || step.moves(row.activated_at).is_none_or(is_moved);
+                let by = step.caught_up(row.activated_at);
+                // A step takes no time from a trial of the plan's length, and makes none longer than that.
+                let length = after.activation_terms_of(row.license).and_then(|terms| terms.trial);
+                let whole = row.activated_at.after(by).after(length.unwrap_or_default());
+                let end = row.trial_ends_at.map(|end| whole.clamp(end, end.after(by)));
+                let is_trial_kept =
+                    is_extended || step.is_set_back_before(row.activated_at.after(by)) || kept.trial_ends_at == end;
                 is_trial_kept && (kept.permit_until >= row.permit_until || step.set_back_to().is_some())
             }
             None => may_end(step, row) && is_shown(step, row),

@@ -77,7 +77,9 @@ impl Ledger {
                 expires_at,
             } => self.create_api_token(*id, name, *secret, *scope, *expires_at),
             Command::RevokeApiToken { id } => self.revoke_api_token(*id),
-            Command::StepClock { from, to } => Ok(self.follow_step(*from, *to)),
+            // The clock was already changed by the entry's time. This command only records in the audit log that a
+            // majority agreed.
+            Command::StepClock { .. } => Ok(Outcome::Done),
             Command::NoteClockLag { lags } => Ok(self.note_clock_lag(*lags)),
             Command::RaiseClusterVersion { version } => self.raise_cluster_version(*version),
             Command::BeginEpoch { epoch } => self.begin_epoch(*epoch),

@@ -10,7 +10,7 @@ use crate::command::{Command, Proposal};
 use crate::history::Retention;
 use crate::id::{ActivationNo, HolderKey, LicenseId, RequestId, Seq, SessionNo};
 use crate::ledger::Ledger;
-use crate::outcome::{Applied, Outcome};
+use crate::outcome::Applied;
 use crate::people::Person;
 use crate::seat::{Closing, Seats, Session, SessionComputer, SessionMachine};
 use crate::sharing::Tenure;
@@ -185,18 +185,21 @@ impl<'a> Step<'a> {
         begun?.cause.set_back_to()
     }
 
-    /// How far this step must move a term or a trial with this start; `None` if it keeps only its remaining time.
-    pub(crate) fn moves(self, start: At) -> Option<Span> {
-        if let Some(to) = self.set_back_to() {
-            return (start <= to && self.after.supports(Feature::ClockCorrections)).then(Span::default);
+    /// How far the clock has stepped, if it lagged when something began at `start`.
+    pub(crate) fn caught_up(self, start: At) -> Span {
+        let passed = self.at.since(self.before.at);
+        let has_lagged = self.before.clock_lag.is_some_and(|lag| lag.since <= start);
+        if has_lagged && passed > ClockLag::PAUSE_MAX {
+            passed
+        } else {
+            Span::default()
         }
-        let is_applied = self.applied.outcome == Outcome::Done && !self.is_remembered();
-        Some(match (&self.proposal.command, self.before.clock_lag) {
-            (Command::StepClock { from, to }, Some(lag)) if is_applied && start >= lag.since => {
-                to.since(lag.moved_to.max(*from))
-            }
-            _ => Span::default(),
-        })
+    }
+
+    /// Whether the clock was set back so that something with this start keeps only its remaining time.
+    pub(crate) fn is_set_back_before(self, start: At) -> bool {
+        self.set_back_to()
+            .is_some_and(|to| to < start || !self.after.supports(Feature::ClockCorrections))
     }
 
     /// Whether the result is a stored one for a repeated request.

@@ -121,6 +121,7 @@ impl Ledger {
             .min(SESSION_TIME_STEP_MAX);
         self.meta.session_time = self.meta.session_time.after(counted);
         self.note_step(passed);
+        self.follow_step(passed);
     }
 
     fn apply_proposal(&mut self, proposal: &Proposal) -> Applied {

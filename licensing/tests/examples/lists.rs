@@ -151,9 +151,6 @@ pub(crate) fn rows() -> [Row; 7] {
             session: super::SESSION,
             mark: super::HOLDER,
         }),
-        Row::ClockLag(licensing::cluster::ClockLag {
-            since: super::AT,
-            moved_to: LATER,
-        }),
+        Row::ClockLag(licensing::cluster::ClockLag { since: super::AT }),
     ]
 }

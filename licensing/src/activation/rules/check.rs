@@ -157,7 +157,10 @@ impl Ledger {
     /// Whether a permit is older than the command that ended all activations of its license.
     fn is_before_closing(&self, presented: Presented, closed_by: Seq) -> bool {
         // Two restores of one backup count the same numbers, so only the time shows that a permit is of the first.
-        let epoch = self.epochs.get(closed_by.epoch());
+        let epoch = self
+            .epochs
+            .get(closed_by.epoch())
+            .filter(|it| it.number == presented.seq.epoch());
         let is_of_other_restore = epoch.is_some_and(|epoch| presented.activated_at.after(SECOND) <= epoch.began_at);
         presented.seq < closed_by || (is_of_other_restore && self.supports(Feature::RepeatedRestores))
     }

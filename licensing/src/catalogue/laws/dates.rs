@@ -129,14 +129,16 @@ pub(crate) fn term_starts_once(step: Step<'_>) -> Verdict {
                 };
                 is_signed && end == Some(at.after(term.length).min(known.unwrap_or(At::MAX)))
             }
-            (Some(Some(start)), Some(moved)) => match step.moves(start) {
-                Some(by) => (moved, end) == (start.after(by), was.expires_at.map(|end| end.after(by))),
-                None => {
-                    let last = was.expires_at.map(|end| end.after(was.dates.late));
-                    let remained = last.map(|last| last.since(step.before.at.max(step.at)));
+            (Some(Some(start)), Some(new_start)) => {
+                let by = step.caught_up(start);
+                let (start, old_end) = (start.after(by), was.expires_at.map(|end| end.after(by)));
+                if step.is_set_back_before(start) {
+                    let remained = old_end.map(|end| end.after(was.dates.late).since(step.before.at.max(step.at)));
                     remained == Some(last_moment(after, *license).since(at))
+                } else {
+                    (new_start, end) == (start, old_end)
                 }
-            },
+            }
         };
         let keeps_length = was.dates.term.is_some_and(|was| was.length == term.length);
         require("TermStartsOnce", holds && keeps_length, || {

@@ -56,18 +56,20 @@ impl Ledger {
         }
     }
 
-    /// The addition gets its own number again, by which people and payments know it.
-    fn return_addition(&mut self, license: LicenseId, Addition { no, unit, count, until }: Addition) {
+    /// The audit log has no record of an addition's end, and so needs none of its return.
+    fn return_addition(&mut self, license: LicenseId, addition: Addition) {
+        let (unit, count, until) = (Arc::clone(&addition.unit), addition.count, addition.until);
+        let is_known = self
+            .unit_terms_of(license)
+            .is_some_and(|it| it.units.contains_key(&unit));
         let command = Command::ChangeUnits(Box::new(ChangeUnits {
             license,
             if_version: None,
             change: UnitChange::Add { unit, count, until },
         }));
-        if self.run(Actor::System, &command).is_ok() {
-            let mut row = self.current_units(license);
-            if let Some(added) = row.additions.last_mut() {
-                added.no = no;
-            }
+        let mut row = self.current_units(license);
+        if is_known && row.additions.len() < ADDITIONS_MAX && self.check_grant(&command).is_ok() {
+            row.additions.push(addition);
             row.additions.sort_by_key(|it| it.no);
             self.put_units(row);
         }

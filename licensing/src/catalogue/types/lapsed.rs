@@ -10,6 +10,6 @@ use crate::sharing::Addition;
 pub struct Lapsed {
     /// The last extra seats, until others are set.
     pub seats: Option<ExtraSeats>,
-    /// The additions with the latest dates, as many as a license can have.
+    /// The additions with the latest dates, as many as a license can have, until their unit gets another.
     pub additions: Vec<Addition>,
 }

@@ -21,30 +21,30 @@ impl Ledger {
             self.clock_lag.remove(());
         } else if self.clock_lag().is_none() {
             let since = At::from_ms(self.meta.at.ms().saturating_sub(REPORTED_WITHIN.ms()));
-            self.clock_lag.put(ClockLag { since, moved_to: since });
+            self.clock_lag.put(ClockLag { since });
         }
         Outcome::Done
     }
 
-    /// The entry's time has already changed the clock.
-    pub(crate) fn follow_step(&mut self, from: At, to: At) -> Outcome {
-        let Some(lag) = self.clock_lag().filter(|lag| lag.moved_to < to) else {
-            return Outcome::Done;
+    /// The clock has just advanced by `step`.
+    pub(crate) fn follow_step(&mut self, step: Span) {
+        let Some(lag) = self.clock_lag().filter(|_| step > ClockLag::PAUSE_MAX) else {
+            return;
         };
-        let step = to.since(from.max(lag.moved_to));
-        self.clock_lag.put(ClockLag { moved_to: to, ..lag });
-        let later = |at: At| if at < lag.since { None } else { Some(at.after(step)) };
         let rows = self.activations.rows.iter();
-        let trials = rows.filter_map(|row| Some((later(row.activated_at)?, row.trial_ends_at?, row.clone())));
-        for (activated_at, end, mut row) in trials.collect::<Vec<_>>() {
-            (row.activated_at, row.trial_ends_at) = (activated_at, Some(end.after(step)));
+        let trials = rows.filter(|row| row.activated_at >= lag.since && row.trial_ends_at.is_some());
+        for mut row in trials.cloned().collect::<Vec<_>>() {
+            row.activated_at = row.activated_at.after(step);
+            // A later end than the plan's was chosen by staff, and stays.
+            let length = self.activation_terms_of(row.license).and_then(|terms| terms.trial);
+            let whole = row.activated_at.after(length.unwrap_or_default());
+            row.trial_ends_at = row.trial_ends_at.map(|end| end.after(step).min(whole).max(end));
             self.activations.put(row);
         }
         for (license, started_at) in self.started_terms() {
-            if let Some(started_at) = later(started_at) {
-                self.move_term(license, started_at, |end| end.after(step));
+            if started_at >= lag.since {
+                self.move_term(license, started_at.after(step), |end| end.after(step));
             }
         }
-        Outcome::Done
     }
 }

@@ -144,6 +144,13 @@ impl Ledger {
             }
         }
         self.put_units(row);
+        // Staff may have made up for an addition that a wrong date has ended.
+        let is_replaced = |old: &Addition| match &change.change {
+            UnitChange::Add { unit, .. } => old.unit == *unit,
+            UnitChange::Define(units) => units.contains_key(&old.unit),
+            UnitChange::Own(_) | UnitChange::EndAddition(_) => false,
+        };
+        self.change_lapsed(license.id, |lapsed| lapsed.additions.retain(|it| !is_replaced(it)));
         Ok(self.change_license(license))
     }
 
