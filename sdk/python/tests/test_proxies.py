@@ -100,13 +100,26 @@ def test_no_proxy_alone_leaves_the_proxy_of_the_system(monkeypatch: pytest.Monke
 
 def test_a_forked_child_uses_the_proxy_that_its_parent_has_read(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("urllib.request.getproxies_environment", dict)
-    monkeypatch.setattr("usher_client._proxies._system_proxies", {})
+    monkeypatch.setattr("usher_client._proxies._system_proxies", [])
     use_system_proxies(monkeypatch, {"https": "http://proxy:3128"})
     proxy_for(SERVER)
     use_system_proxies(monkeypatch, {"https": "http://asked-again:3128"})
     monkeypatch.setattr("usher_client._network._first_process", 0)
     assert str(proxy_for(SERVER)) == "proxy:3128"
     assert str(proxy_for(Server.parse("https://other.example"))) == "proxy:3128"
+
+
+def test_a_forked_child_keeps_the_exceptions_of_macos(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("urllib.request.getproxies_environment", dict)
+    monkeypatch.setattr("usher_client._proxies._system_proxies", [])
+    use_system_proxies(monkeypatch, {"https": "http://proxy:3128"})
+    settings = {"exclude_simple": False, "exceptions": ["*.corp.example"]}
+    monkeypatch.setattr("urllib.request._get_proxy_settings", lambda: settings, raising=False)
+    assert proxy_for(Server.parse("https://one.corp.example")) is None
+    monkeypatch.setattr("urllib.request._get_proxy_settings", None)
+    monkeypatch.setattr("usher_client._network._first_process", 0)
+    assert str(proxy_for(Server.parse("https://other.example"))) == "proxy:3128"
+    assert proxy_for(Server.parse("https://two.corp.example")) is None
 
 
 def test_a_socks_proxy_of_the_system_is_named(server: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -13,8 +13,9 @@ import re
 import socket
 import sys
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
-from typing import Dict, Optional
+from typing import Callable, Dict, List, Optional, Tuple
 from urllib.parse import unquote, urlsplit
 
 from . import _pasted
@@ -27,8 +28,8 @@ _WITH_PORT = re.compile(r"(\[.*\]|[^:]*):([0-9]{1,5})")
 _WINDOWS_SETTINGS = r"Software\Microsoft\Windows\CurrentVersion\Internet Settings"
 _MACOS_SETTINGS = Path("/Library/Preferences/SystemConfiguration/preferences.plist")
 
-# What the system last said about each server, for forked children.
-_system_proxies: Dict[str, Optional[Dict[str, str]]] = {}
+# The proxies that the system last named, and the test for its exceptions. A forked child must not ask it again.
+_system_proxies: List[Tuple[Dict[str, str], Callable[[str], bool]]] = []
 
 
 @dataclass(frozen=True)
@@ -122,7 +123,7 @@ def _settings_for(server: Server) -> Optional[Dict[str, str]]:
     entries = re.split(r"[\s,;]+", _pasted.name(variables.get("no", "")).lower())
     if any(_exempts(entry, server) for entry in entries if entry):
         return None
-    return variables if _has_variable() else _of_system(f"{server.host}:{server.port}")
+    return variables if _has_variable() else _of_system(server.host)
 
 
 def _has_variable() -> bool:
@@ -130,16 +131,26 @@ def _has_variable() -> bool:
     return bool(urllib.request.getproxies_environment().keys() - {"no"})
 
 
-def _of_system(target: str) -> Optional[Dict[str, str]]:
-    if is_forked() and _system_proxies:
-        # The proxies are the same for all servers that are not exempt.
-        return _system_proxies.get(target, next(filter(None, _system_proxies.values()), {}))
+def _of_system(host: str) -> Optional[Dict[str, str]]:
+    if not (is_forked() and _system_proxies):
+        _system_proxies[:] = [_read_system()]
+    proxies, is_exempt = _system_proxies[0]
+    # With a port, a name would match no exception of macOS.
+    return None if is_exempt(host) else proxies
+
+
+def _read_system() -> Tuple[Dict[str, str], Callable[[str], bool]]:
+    known = vars(urllib.request)
     for system in ("registry", "macosx_sysconf"):
-        if hasattr(urllib.request, f"getproxies_{system}"):
-            is_exempt = getattr(urllib.request, f"proxy_bypass_{system}")(target)
-            _system_proxies[target] = None if is_exempt else dict(getattr(urllib.request, f"getproxies_{system}")())
-            return _system_proxies[target]
-    return {}
+        if f"getproxies_{system}" in known:
+            is_exempt = known[f"proxy_bypass_{system}"]
+            # On macOS, the public function asks the system with every call.
+            if {"_get_proxy_settings", "_proxy_bypass_macosx_sysconf"} <= known.keys():
+                is_exempt = partial(
+                    known["_proxy_bypass_macosx_sysconf"], proxy_settings=known["_get_proxy_settings"]()
+                )
+            return dict(known[f"getproxies_{system}"]()), is_exempt
+    return {}, lambda _host: False
 
 
 def _exempts(entry: str, server: Server) -> bool:

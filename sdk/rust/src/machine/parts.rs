@@ -6,13 +6,24 @@ use trust::PermitClaims;
 use crate::digest::{hex, sha256};
 
 /// Ids that many machines have. New activations leave them out, but permits of release 0.3.0 can be bound to them.
-const PLACEHOLDERS: [&str; 6] = [
+const PLACEHOLDERS: [&str; 17] = [
     "vb1234-56789",
     "sn: 000001",
     "naa.5000000000000000",
     "03000200040005000006000700080009",
     "123456781234567890abcddeefaabbcc",
     "785634123412785690abcddeefaabbcc",
+    "44454c4c00001020802080c04f202020",
+    "4c4c454400002010802080c04f202020",
+    "01020907030101030807060504030201",
+    "07090201010303010807060504030201",
+    "11111111222233334444555555555555",
+    "142d0e89cdcad145ae66bc80e8bfeb0f",
+    "890e2d14cacd45d1ae66bc80e8bfeb0f",
+    "4458278e8f17a844aceba7d7e5178c63",
+    "8e275844178f44a8aceba7d7e5178c63",
+    "978369dc54faf24c82c8b1b5307a6a7f",
+    "dc698397fa544cf282c8b1b5307a6a7f",
 ];
 const CANDIDATES_SENT_MAX: usize = 4;
 
