@@ -108,9 +108,13 @@ def test_a_refusal_of_one_recipient_alerts_nobody(
     assert open_relay.mails(SENDER) == []
 
 
-def test_a_relay_that_accepts_only_its_own_domain_is_reported(usher: OneNode, open_relay: Postfix) -> None:
+@pytest.mark.parametrize("of_probe", ["REJECT", "556 5.1.10 Domain example.com does not accept mail (nullMX)"])
+def test_a_relay_that_accepts_only_its_own_domain_is_reported(
+    usher: OneNode, open_relay: Postfix, of_probe: str
+) -> None:
     usher.must("PUT", "/mail/settings", plain(open_relay))
-    open_relay.policy = lambda step, to: "REJECT" if step == "RCPT" and to != SENDER else None
+    refusals = {SENDER: None, "postmaster@example.com": of_probe}
+    open_relay.policy = lambda step, to: refusals.get(to, "REJECT") if step == "RCPT" else None
     invite(usher, ANN)
     assert attempted(usher, ANN)["state"] == "queued"
     assert "5.7.1" in health(usher, "failing")["error"]

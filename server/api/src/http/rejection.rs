@@ -291,7 +291,8 @@ fn not_assigned(email: Option<&str>, seats: u32, assigned: u32) -> String {
         ),
         None => format!(
             "The seats of this license are assigned by name, and your token contains no verified e-mail address. Of \
-             {seats}, {assigned}. Send a token with `email_verified`, or a user token from `usher login`."
+             {seats}, {assigned}. Send a token with `email_verified`, or a user token from `usher login`. If the \
+             provider sends no such claim, an administrator can set `--trust-email` for it."
         ),
     }
 }

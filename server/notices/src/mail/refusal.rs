@@ -63,10 +63,6 @@ impl Refusal {
         }
     }
 
-    pub(super) fn has_codes_of(&self, other: &Self) -> bool {
-        (self.code, self.status()) == (other.code, other.status())
-    }
-
     pub(super) fn of_recipient(&self) -> Failure {
         let why = format!("the SMTP server refused the recipient: {self}");
         if self.is_temporary() {

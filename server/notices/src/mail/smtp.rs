@@ -156,11 +156,11 @@ async fn announce(
     // It is outside the vendor's domain, which a relay may accept from anyone. No content follows, so nothing is sent.
     let outside = Address::new("postmaster", "example.com").expect("this is an address");
     let other = connection.command(Rcpt::new(outside, Vec::new())).await;
-    let is_same = other.is_err_and(|error| Refusal::of(&error).is_none_or(|other| other.has_codes_of(&refusal)));
-    Err(if is_same {
-        refusal.of_sender()
-    } else {
+    // A server can refuse this domain for another reason, so only an acceptance clears the sender.
+    Err(if other.is_ok() {
         refusal.of_recipient()
+    } else {
+        refusal.of_sender()
     })
 }
 

@@ -33,7 +33,7 @@ pub enum Refused {
     Type,
     #[error("it requires extensions that this server does not support")]
     Critical,
-    #[error("its algorithm is not accepted; use RS, PS, ES or EdDSA")]
+    #[error("its algorithm is not accepted; use RS, PS, ES256, ES384 or EdDSA")]
     Algorithm,
     #[error("the issuer's key set does not contain its signing key")]
     KeyUnknown,

@@ -32,7 +32,7 @@ pub enum NoKeys {
     Malformed(String),
     #[error("more than {KEYS_MAX} keys")]
     TooMany,
-    #[error("it contains no key for RS or PS (at least {RSA_BITS_MIN} bits), ES or EdDSA signatures")]
+    #[error("it contains no key for RS or PS (at least {RSA_BITS_MIN} bits), ES256, ES384 or EdDSA signatures")]
     Useless,
 }
 
@@ -48,7 +48,10 @@ impl KeySet {
         if written.keys.len() > KEYS_MAX {
             return Err(NoKeys::TooMany);
         }
-        let keys: Vec<Key> = written.keys.into_iter().filter_map(verifying).collect();
+        // Some providers list a key twice.
+        let listed = written.keys.iter().enumerate();
+        let distinct = listed.filter(|(place, key)| !written.keys[..*place].contains(key));
+        let keys: Vec<Key> = distinct.filter_map(|(_, key)| verifying(key.clone())).collect();
         if keys.is_empty() {
             return Err(NoKeys::Useless);
         }
@@ -134,6 +137,17 @@ mod tests {
                 .unwrap()
                 .find(Some("a"), Algorithm::EdDSA)
                 .is_none()
+        );
+    }
+
+    #[test]
+    fn a_key_that_is_listed_twice_is_found() {
+        let key = ed(&json!({"kid": "a"}));
+        assert!(
+            set(&[key.clone(), key])
+                .unwrap()
+                .find(Some("a"), Algorithm::EdDSA)
+                .is_some()
         );
     }
 
