@@ -173,8 +173,18 @@ impl Seat {
     }
 
     /// Until when this seat may be used without a connection, on the cluster's clock. `None` for an endless permit.
+    ///
+    /// After this machine's clock was set back, a token's end is earlier by the time that counts as used.
     pub fn offline_until(&self) -> Option<SystemTime> {
-        self.read(|terms| terms.offline_until.is_finite().then(|| moment(terms.offline_until)))
+        let standing = self.standing();
+        let mut end = Terms::of(&standing)?.offline_until;
+        if let (Some(token), Some(now)) = (&standing.token, self.now())
+            && standing.permit.is_none()
+            && token.mark.is_set_back(&now)
+        {
+            end -= (token.mark.reached_by(&now) - now.wall).max(0.0).ceil();
+        }
+        end.is_finite().then(|| moment(end))
     }
 
     fn seconds_left(&self) -> Option<u64> {

@@ -7,7 +7,7 @@ from typing import Optional
 
 from ._claims import Dated
 from ._clock import Reading
-from ._dates import minute, utc
+from ._dates import minute, parse_time, utc
 from ._errors import ClockTampered, ConnectionFailed, Refused, UpdatesEnded, UsherError
 from ._mark import Mark
 from ._messages import Deleted, Kept
@@ -16,6 +16,7 @@ _DELETED = {
     Deleted.RELEASED: "The application released its seat when it was last closed, so it needs the server to start.",
     Deleted.REFUSED: "The server refused a seat when it last answered, so the application needs it to start.",
 }
+_RENEW = "Renew the license if you have not done so, and connect this computer to the internet."
 
 
 def explained(error: UsherError, kept: Kept, now: Reading) -> UsherError:
@@ -27,12 +28,34 @@ def explained(error: UsherError, kept: Kept, now: Reading) -> UsherError:
     if kept.loan is not None:
         why, mark = f"The borrowed seat was valid until {minute(kept.loan.allowance.claims.exp)}.", kept.loan.mark
     elif kept.mark is not None:
+        end = _passed_end(kept, now)
+        if end is not None:
+            return _after_end(error, end)
         why, mark = "The offline grace has ended.", kept.mark
     elif kept.deleted is not None:
         return _with(error, _DELETED[kept.deleted])
     else:
         return error
     return set_back(why, mark) if mark.set_back(now) else _with(error, why)
+
+
+def _passed_end(kept: Kept, now: Reading) -> Optional[float]:
+    """Return the end of the license, if it has passed by a clock that was not set back. Only a token 2 signs it."""
+    if kept.allowance is None or kept.mark is None or kept.mark.set_back(now):
+        return None
+    end: Optional[float] = kept.allowance.claims.end
+    if end is None:
+        shown = parse_time(kept.allowance.display.license_expires_at)
+        end = None if shown is None else shown.timestamp()
+    return end if end is not None and end <= kept.mark.reached_by(now) else None
+
+
+def _after_end(error: UsherError, end: float) -> UsherError:
+    """Name the license's end. The error keeps its code, because only a server knows whether the license was renewed."""
+    ended = f"The license ended on {utc(end):%Y-%m-%d}."
+    longer = _with(error, ended)._for_user(f"{ended} {_RENEW}")
+    longer.remedy, longer.date = _RENEW, utc(end).date()
+    return longer
 
 
 def not_covered(claims: Dated, renewal_url: Optional[str] = None) -> UpdatesEnded:

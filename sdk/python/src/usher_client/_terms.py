@@ -105,9 +105,16 @@ class Terms(ABC):
 
     @property
     def offline_until(self) -> Optional[datetime]:
-        """Until when this seat may be used without a connection, on the cluster's clock; None if there is no end."""
-        allowance = self._standing.allowance
-        return self.expires_at if allowance is None else utc(allowance.claims.gex)
+        """Until when this seat may be used without a connection, on the cluster's clock; None if there is no end.
+
+        After this machine's clock was set back, a token's end is earlier by the time that counts as used.
+        """
+        standing, now = self._standing, self._clock.now()
+        allowance, mark = standing.allowance, standing.mark
+        if allowance is None:
+            return self.expires_at
+        used = mark.reached_by(now) - now.wall if mark is not None and mark.set_back(now) else 0.0
+        return utc(max(allowance.claims.gex - math.ceil(max(used, 0.0)), 0))
 
     @property
     def last_contact(self) -> Optional[datetime]:

@@ -1,7 +1,8 @@
 //! Explains why an application cannot start without a server.
 
+use super::Token;
 use super::messages::{Deleted, Kept};
-use crate::clock::{Reading, minute};
+use crate::clock::{Reading, day, minute, parse_time, seconds};
 use crate::error::{Error, ErrorKind};
 
 const RELEASED: &str = "The application released its seat when it was last closed, so it needs the server to start.";
@@ -9,6 +10,8 @@ const RELEASED: &str = "The application released its seat when it was last close
 const REFUSED: &str = "The server refused a seat when it last answered, so the application needs it to start.";
 
 const UNUSABLE: &str = "The stored or borrowed seat is for other units, or another program is using it.";
+
+const RENEW: &str = "Renew the license if you have not done so, and connect this computer to the internet.";
 
 /// The error of a failed start, with the reason why no stored token helped.
 pub(super) fn explained(error: Error, kept: &Kept, now: &Reading) -> Error {
@@ -22,7 +25,10 @@ pub(super) fn explained(error: Error, kept: &Kept, now: &Reading) -> Error {
                 Some(&loan.token.mark),
             )
         }
-        (None, Some(token)) => ("The offline grace has ended.".to_owned(), Some(&token.mark)),
+        (None, Some(token)) => match passed_end(token, now) {
+            Some(end) => return after_end(error, end),
+            None => ("The offline grace has ended.".to_owned(), Some(&token.mark)),
+        },
         (None, None) => match kept.deleted {
             Some(Deleted::Released) => (RELEASED.to_owned(), None),
             Some(Deleted::Refused) => (REFUSED.to_owned(), None),
@@ -38,4 +44,22 @@ pub(super) fn explained(error: Error, kept: &Kept, now: &Reading) -> Error {
     }
     let message = format!("{} {why}", error.message());
     error.with_message(message)
+}
+
+/// The end of the license, if it has passed by a clock that was not set back. Only a token 2 signs it.
+fn passed_end(Token { allowance, mark }: &Token, now: &Reading) -> Option<f64> {
+    let shown = || parse_time(allowance.signed.display.license_expires_at.as_deref()?);
+    let end = allowance.dates.ends_at.map(|end| seconds(end.get())).or_else(shown)?;
+    (end <= mark.reached_by(now) && !mark.is_set_back(now)).then_some(end)
+}
+
+/// The error keeps its code, because only a server knows whether the license was renewed.
+fn after_end(error: Error, end: f64) -> Error {
+    let ended = format!("The license ended on {}.", day(end));
+    let (message, action) = (format!("{} {ended}", error.message()), error.action());
+    error
+        .with_message(message)
+        .with_remedy(RENEW)
+        .with_date(end)
+        .for_user(format!("{ended} {RENEW}"), action)
 }
