@@ -3,7 +3,10 @@
 The workers of a server share a lock file. The worker with the lock holds the seat and writes into a state file whether
 commands may run; the others read it. If that worker ends, another one gets the lock and the seat. A third
 file records that a person has ended the session, so that no worker requests a seat again. A fourth passes a
-person's request for a seat to the worker with the lock.
+person's request for a seat to the worker with the lock, and a fifth tells it of a command that the plan excluded.
+
+While the plan excludes the REST mode the server holds no seat, so that a person can use it. It takes one for a moment
+to read the plan again.
 """
 
 from __future__ import annotations
@@ -31,6 +34,8 @@ from orchestration.tools.writing import replace
 TURN_SECONDS = 0.5
 """How often a worker looks for the lock, and how soon it ends when its server is gone."""
 RETRY_SECONDS = 15.0
+PLAN_SECONDS = 300.0
+"""How often an excluded server reads the plan without a command. A load balancer sends none while `/ready` fails."""
 
 
 @dataclass(frozen=True)
@@ -55,6 +60,9 @@ class SharedSeat(SeatKeeper):
         self._file = folder / f"{server()}.json"
         self._revocation = revocation_file(environment)
         self._request = folder / f"{server()}.requested"
+        self._command = folder / f"{server()}.wanted"
+        # The message of the plan for which the seat was given back, and the last one that was printed.
+        self._excluded = self._printed = ""
         self._recording = threading.Lock()
         self._recorded: Seat | None = None
         self._ended = threading.Event()
@@ -72,7 +80,7 @@ class SharedSeat(SeatKeeper):
         return state.licensed and not state.excluded, state.excluded or state.detail
 
     def warning(self) -> str:
-        """Why the server's seat is in its grace, and until when; otherwise an empty text."""
+        """Why the server's seat is in its grace, or that the license has ended; otherwise an empty text."""
         return self._read().warning
 
     def _read(self) -> _State:
@@ -85,6 +93,8 @@ class SharedSeat(SeatKeeper):
         """Return if the server holds a seat whose plan includes the REST mode."""
         state = self._read()
         if state.excluded:
+            with contextlib.suppress(OSError):
+                self._command.touch(0o600)
             raise NotInPlan(state.excluded)
         if not state.licensed:
             raise NoSeat(state.detail)
@@ -120,29 +130,40 @@ class SharedSeat(SeatKeeper):
 
     def _hold(self) -> None:
         retry_at = 0.0
+        asked_at = time.monotonic()
         while not self._ended.is_set():
             if self._record_revocation():
                 super().release()  # From here on, only the file blocks requests.
-            is_needed = self._is_unconfirmed if (is_requested := self._take_request()) else self._is_due
+            is_needed = self._is_unconfirmed if (is_requested := _take(self._request)) else self._is_due
+            if _take(self._command):
+                retry_at = min(retry_at, asked_at + RETRY_SECONDS)
             if self._is_blocked():
                 retry_at = 0.0
             # The SDK keeps the seat and reports what changes; this only asks after a refusal or with a new key.
             elif is_needed() and (is_requested or time.monotonic() >= retry_at or self._has_new_settings()):
                 self._ask(is_needed)
-                retry_at = 0.0 if self.entitled else time.monotonic() + RETRY_SECONDS
+                asked_at, self._excluded = time.monotonic(), ""
+                retry_at = 0.0 if self.entitled else asked_at + RETRY_SECONDS
+            if self._release_if_excluded():
+                retry_at = time.monotonic() + PLAN_SECONDS
             self._write()
             self._ended.wait(TURN_SECONDS)
         self._record_revocation()
         super().release()
         self._file.unlink(missing_ok=True)
 
-    def _take_request(self) -> bool:
-        """Whether a person has asked for a seat since the last turn."""
-        try:
-            self._request.unlink()
-        except OSError:
+    def _release_if_excluded(self) -> bool:
+        """Give back a seat whose plan excludes the REST mode, and say so once; whether there was one."""
+        if not self.entitled:
             return False
-        return True
+        self._excluded = refusal(Feature.REST_API, self, self._environment)
+        if self._excluded and self._excluded != self._printed:
+            with contextlib.suppress(OSError):
+                sys.stderr.write(f"The server runs no commands and holds no license seat. {self._excluded}\n")
+        self._printed = self._excluded
+        if self._excluded:
+            super().release()
+        return bool(self._excluded)
 
     def _record_revocation(self) -> bool:
         """Write the file once for a revoked seat; whether that is done. If it fails, the seat still blocks requests."""
@@ -164,7 +185,7 @@ class SharedSeat(SeatKeeper):
 
     def _write(self) -> None:
         self._record_revocation()  # First, so that `allow_request` works as soon as a caller sees the state.
-        excluded = refusal(Feature.REST_API, self, self._environment)
+        excluded = refusal(Feature.REST_API, self, self._environment) or ("" if self.entitled else self._excluded)
         detail = seat_words.lost(SessionRevoked(""), self.way_on) if self._is_blocked() else self.sentence()
         state = json.dumps(asdict(_State(self.entitled, detail, excluded, super().warning()))).encode()
         try:
@@ -174,6 +195,15 @@ class SharedSeat(SeatKeeper):
             # Such as a full disk. The next turn tries again; until then no worker may read an old state.
             with contextlib.suppress(OSError):
                 self._file.unlink(missing_ok=True)
+
+
+def _take(file: Path) -> bool:
+    """Delete a file that another worker may have made; whether it existed."""
+    try:
+        file.unlink()
+    except OSError:
+        return False
+    return True
 
 
 def revocation_file(environment: Mapping[str, str]) -> Path:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-from usher_client import Refused
+from usher_client import ConnectionFailed, Refused
 
 from llm_abstractions.errors import ProviderError
 
@@ -51,7 +51,12 @@ def answer(orchestrator: ProjectOrchestrator, surface: PlainSurface, text: str, 
 
 
 def _without_seat(seat: SeatKeeper) -> int:
-    return FAILED if seat.error is not None and seat.error.code == "LICENSE_EXPIRED" else NO_SEAT
+    error = seat.error
+    # Without a server, the SDK's error has a date if the stored license has ended.
+    has_ended = error is not None and (
+        error.code == "LICENSE_EXPIRED" or (isinstance(error, ConnectionFailed) and error.date is not None)
+    )
+    return FAILED if has_ended else NO_SEAT
 
 
 def _seated(seat: SeatKeeper, surface: PlainSurface, wait: float | None) -> bool:

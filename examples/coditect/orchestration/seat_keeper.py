@@ -56,7 +56,11 @@ class SeatKeeper:
     of_client: ClassVar[SeatKeeper | None] = None
     """The keeper of this process's `LicenseClient`, once that has acquired a seat."""
 
-    def __init__(self, environment: Mapping[str, str], user_token: Callable[[], str] | None = None) -> None:
+    def __init__(
+        self, environment: Mapping[str, str], user_token: Callable[[], str] | None = None, *, retries: bool = True
+    ) -> None:
+        """Without `retries`, a request ends after `QUICK_SECONDS`, unless the server is only slow."""
+        self._retries = retries
         self.way_on = "Start CODITECT again to request a new one."
         """What a person can do after the seat is lost."""
         self._environment = environment
@@ -164,16 +168,19 @@ class SeatKeeper:
                 said = seat_words.grace(
                     self.cause, seat.offline_until, now, self._environment, must_stay_open=self.must_stay_open
                 )
+                said = " ".join([said, *seat_words.notes_on_grace(seat, now, self._renewal_url)])
             return f"{said} {seat_words.old_settings(error)}" if error and self._tried != self._granted else said
         if seat is not None and (error is None or seat.reason is not None):
-            return seat_words.lost(seat.reason, self.way_on)
+            return seat_words.lost(seat.reason, self.way_on, seat_words.passed_end(seat))
         if error is None or not license_settings.source(self._environment, license_settings.KEY):
             return seat_words.no_key(product.shop_url(self._environment))
         return seat_words.refused(error, self._environment) if self.set_up else seat_words.NO_ROOT
 
     def warning(self) -> str:
-        """The sentence while work continues without the server's confirmation; otherwise an empty text."""
-        return self.sentence() if self.entitled and not _is_active(self._seat) else ""
+        """The sentence while work continues unconfirmed or after the license's end; otherwise an empty text."""
+        seat = self._seat
+        is_at_risk = seat is not None and seat.state.entitled and (seat.overdue or not _is_active(seat))
+        return self.sentence() if is_at_risk else ""
 
     def badge(self) -> str:
         """The same in two or three words."""
@@ -265,7 +272,9 @@ class SeatKeeper:
 
         try:
             new = self._acquire(min(QUICK_SECONDS, ACQUIRE_SECONDS))
-        except ConnectionFailed:
+        except ConnectionFailed as error:
+            if not self._retries and "did not answer in time" not in error.message:
+                raise
             new = self._acquire(ACQUIRE_SECONDS)
         if self.entitled and not _is_active(new):
             # No server answered, and the SDK used the stored token.

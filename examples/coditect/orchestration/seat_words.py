@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import base64
+import json
 import re
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
@@ -12,6 +14,7 @@ from usher_client import (
     LicenseInfo,
     LicenseNotFound,
     Refused,
+    Seat,
     SeatLimitReached,
     SessionRevoked,
     SignatureInvalid,
@@ -27,6 +30,7 @@ from .product import WARN_DAYS, shop_url
 _DETAILS = re.compile(r" \[[A-Z][A-Z_]+(, [^\]]+)?\]( Why: \S+)?")
 _TIME = re.compile(r"\bat (\d{4}-\d\d-\d\dT[\d:.]+Z)")
 IF_OPEN = ", if CODITECT stays open"
+CLOCK_SET_BACK = "This computer's clock was set back, and the later time that it showed counts as used."
 NO_ROOT = (
     "The vendor's root file is not set up, so the license server cannot be verified. Run `coditect activate` with the "
     "file that the vendor publishes. If you are the vendor, put it into the package with scripts/package-root."
@@ -52,11 +56,37 @@ def held(terms: LicenseInfo | None, now: datetime, renewal_url: str | None) -> s
     if terms is None:
         return "Licensed."
     said = f"Licensed: {terms.plan_name or terms.plan}."
-    if ends := near_end(terms, now):
-        where = f"at {renewal_url}" if renewal_url else "through the vendor."
-        when = f"ends {moment(ends, now)}" if ends > now else f"ended {moment(ends, now)} and will soon stop working"
-        said += f" The license {when}. Renew it {where}"
-    return said
+    ends = near_end(terms, now)
+    return f"{said} {renewal(ends, now, renewal_url)}" if ends else said
+
+
+def renewal(ends: datetime, now: datetime, renewal_url: str | None) -> str:
+    """The end of a license that still works. The server does not tell a client when the late period ends."""
+    where = f"at {renewal_url}" if renewal_url else "through the vendor."
+    when = f"ends {moment(ends, now)}" if ends > now else f"ended {moment(ends, now)} and will soon stop working"
+    return f"The license {when}. Renew it {where}"
+
+
+def notes_on_grace(seat: Seat, now: datetime, renewal_url: str | None) -> list[str]:
+    """What else limits the grace: a clock that was set back, and a license that has ended."""
+    notes = [CLOCK_SET_BACK] if _is_grace_shortened(seat) else []
+    if ends := passed_end(seat):
+        notes.append(renewal(ends, now, renewal_url))
+    return notes
+
+
+def passed_end(seat: Seat) -> datetime | None:
+    """The end of the license, if it has passed by a clock that was not set back."""
+    return seat.license.expires_at if seat.license and seat.overdue and not _is_grace_shortened(seat) else None
+
+
+def _is_grace_shortened(seat: Seat) -> bool:
+    """Whether the SDK enforces an earlier end than the token's claim `gex`."""
+    token, until = seat.token, seat.offline_until
+    if token is None or until is None:
+        return False
+    claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
+    return bool(until.timestamp() < claims.get("gex", 0))
 
 
 def grace(
@@ -156,9 +186,12 @@ def calm(error: UsherError) -> str:
     return said.replace("`python -m usher_client doctor`", "`coditect doctor`")
 
 
-def lost(error: UsherError | None, way_on: str) -> str:
-    """A seat that this program held is gone."""
+def lost(error: UsherError | None, way_on: str, ended: datetime | None = None) -> str:
+    """A seat that this program held is gone. `ended` is the license's end, if that has passed."""
     why = f" {calm(error)}" if error is not None else ""
+    if ended is not None and not isinstance(error, Refused | UserRequired):
+        when = moment(ended, datetime.now(UTC))
+        why = f" The license ended {when}. Renew it if you have not done so, and connect to the internet."
     if isinstance(error, SessionRevoked):
         why = " A person has ended this session. If the key was replaced, run `coditect activate` with the new one."
     return f"The license seat was lost.{why} Your work is saved. {way_on}"

@@ -23,7 +23,7 @@ _TITLES = {Feature.REST_API: "the REST mode", Feature.SYNC: "session sync"}
 
 
 class NotInPlan(NoSeat):
-    """A seat is held, but its plan excludes the feature. The message says where to upgrade."""
+    """The license's plan excludes the feature. The message says where to upgrade."""
 
 
 def refusal(feature: Feature, keeper: SeatKeeper, environment: Mapping[str, str]) -> str:

@@ -314,6 +314,7 @@ def test_the_rest_mode_follows_the_plan_while_it_runs(model: StandIn, project: P
         assert (refused.status_code, server.status("/ready"), model.questions) == (403, 503, [])
         assert f"does not include the REST mode. Upgrade at {usher.url}/portal" in refused.json()["detail"]
         usher.plan.entitlements = {"rest_api": True}
+        server.client.post(f"{server.url}/api/v1/license", headers=token(scope=CHANGES))
         eventually(lambda: server.status("/ready") == 200)
         assert server.execute("/plan", "x").status_code == 200
         usher.plan.entitlements = {"rest_api": "off"}

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterator
+from contextlib import nullcontext
 from pathlib import Path
 from unittest.mock import patch
 
@@ -13,7 +14,7 @@ import usher_client
 from usher_client.testing import FakeUsher, eventually
 
 from api.shared_seat import SharedSeat
-from orchestration import one_answer, seat_keeper, settings
+from orchestration import cli, one_answer, seat_keeper, settings
 from orchestration.doctor import LicenseCheck, license_report
 from orchestration.orchestrator import ProjectOrchestrator
 from orchestration.plain import PlainSurface
@@ -269,3 +270,60 @@ def test_an_upgrade_keeps_the_token_that_was_stored_without_a_product(
         upgraded.require()
         assert upgraded.warning().startswith("Offline")
         upgraded.release()
+
+
+@pytest.mark.parametrize(
+    ("refusal", "line", "notice", "times"),
+    [
+        ("SESSION_REVOKED", "/license", "seat was lost", 0),
+        ("SEAT_LIMIT_REACHED", "/license", "Another device has your seat", 1),
+        ("LICENSE_SUSPENDED", "One", "seat was lost", 0),
+    ],
+)
+def test_an_outdated_notice_does_not_follow_the_present_state(
+    usher: FakeUsher, make: Make, capsys: pytest.CaptureFixture[str], refusal: str, line: str, notice: str, times: int
+) -> None:
+    with StandIn([Reply("Done.")]) as model:
+        app = make(model)
+        app.seat.require()
+        terminal = TerminalSession(app)
+
+        def typed() -> Iterator[str]:
+            if refusal == "SEAT_LIMIT_REACHED":
+                end_session(usher, refusal)
+            else:
+                usher.refuse(refusal, "heartbeat")
+            eventually(lambda: terminal._seat_news)
+            if refusal != "SEAT_LIMIT_REACHED":
+                usher.allow()
+            yield line
+            yield "/exit"
+
+        with patch.object(terminal._prompt, "prompt", side_effect=typed()):
+            terminal.run()
+    assert " ".join(capsys.readouterr().out.split()).count(notice) == times
+
+
+def test_sync_names_the_reason_of_a_refusal(usher: FakeUsher, project: Path) -> None:
+    usher.refuse("SEAT_LIMIT_REACHED", "acquire", limit=1)
+    done = run(project, {"CODITECT_SYNC_URL": usher.url}, "sync")
+    assert (done.returncode, "the only one is in use" in done.stderr) == (1, True)
+
+
+@pytest.mark.parametrize(("latency", "attempts"), [(0.0, 1), (30.0, 2)], ids=["unreachable", "slow"])
+def test_a_script_that_does_not_wait_asks_again_only_a_slow_server(
+    usher: FakeUsher, project: Path, monkeypatch: pytest.MonkeyPatch, latency: float, attempts: int
+) -> None:
+    monkeypatch.setattr(seat_keeper, "ACQUIRE_SECONDS", 0.1)
+    monkeypatch.setattr(usher_client, "exit_on_sigterm", lambda: None)
+    monkeypatch.chdir(project)
+    usher.latency_seconds = latency
+    with (
+        nullcontext() if latency else usher.cut_off(),
+        patch("signal.signal"),
+        patch("orchestration.log.begin"),
+        patch("sys.stdin", None),
+        patch.object(usher_client.Seat, "acquire", autospec=True, side_effect=usher_client.Seat.acquire) as acquire,
+    ):
+        assert cli.main(["--wait", "0", "-p", "Hi"]) == one_answer.NO_SEAT
+    assert acquire.call_count == attempts

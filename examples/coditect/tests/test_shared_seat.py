@@ -9,6 +9,7 @@ import pytest
 from usher_client.testing import FakeUsher, eventually
 
 from api import shared_seat
+from orchestration.tiers import NotInPlan
 from orchestration.tools.writing import replace
 
 
@@ -70,5 +71,29 @@ def test_a_request_through_any_worker_ends_the_pause_after_a_refusal(monkeypatch
             usher.allow()
             shared_seat.SharedSeat(os.environ).allow_request()
             eventually(lambda: seat.standing()[0])
+        finally:
+            seat.end()
+
+
+@pytest.mark.parametrize("pause", ["RETRY_SECONDS", "PLAN_SECONDS"])
+def test_a_server_that_the_plan_excludes_says_so_and_holds_no_seat(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], pause: str
+) -> None:
+    monkeypatch.setattr(shared_seat, pause, 1.0)
+    with FakeUsher(entitlements={"rest_api": 0}, heartbeat_seconds=1) as usher:
+        for name, value in usher.environment.items():
+            monkeypatch.setenv(name, value)
+        seat = shared_seat.SharedSeat(os.environ)
+        seat.begin()
+        try:
+            for _ in ("at the start", "after a downgrade"):
+                usher.plan.entitlements = {"rest_api": 0}
+                eventually(lambda: "does not include" in seat.standing()[1] and usher.seats_in_use == 0)
+                assert capsys.readouterr().err.count("does not include the REST mode") == 1
+                usher.plan.entitlements = {"rest_api": 1}
+                if pause == "RETRY_SECONDS":
+                    with pytest.raises(NotInPlan):
+                        seat.require()
+                eventually(lambda: seat.standing()[0])
         finally:
             seat.end()

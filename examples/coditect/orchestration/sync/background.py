@@ -102,7 +102,7 @@ class Sync:
     def _exchange(self, only: Path | None = None, *, has_summary: bool = False) -> Exchange | None:
         self._seat.wait(_SEAT_SECONDS)
         if not self._seat.entitled:
-            self._tell("Sync needs a license seat. `coditect doctor` shows why there is none.")
+            self._tell(f"Nothing was synchronized. {self._seat.sentence()}")
             return None
         if refused := refusal(Feature.SYNC, self._seat, self._environment):
             self._tell(refused)

@@ -36,6 +36,8 @@ from .painter import Painter
 from .recap import recap
 
 if TYPE_CHECKING:
+    from usher_client import Seat
+
     from ..orchestrator import ProjectOrchestrator
 
 _WAY_ON = "You can still read, search, export and change settings. /license requests a new one."
@@ -53,7 +55,7 @@ class TerminalSession:
         self._orchestrator = orchestrator
         self._ink = Ink()
         self._news: deque[str] = deque()
-        self._seat_news: deque[str] = deque()
+        self._seat_news: deque[tuple[Seat | None, str]] = deque()
         self._model = "looking for a model…"
         self._painter = Painter(_one_key)
         orchestrator.surface = self._painter
@@ -79,7 +81,7 @@ class TerminalSession:
         self._orchestrator.sync.begin()
         threading.Thread(target=self._prepare, name="prepare", daemon=True).start()
         while True:
-            self._news.extend(self._seat_news.popleft() for _ in range(len(self._seat_news)))
+            self._news.extend(self._take_seat_news())
             self._news.extend(self._orchestrator.sync.news())
             while self._news:
                 self._say(self._ink(wrapped(self._news.popleft()), "yellow"))
@@ -98,6 +100,11 @@ class TerminalSession:
                 self._work(line)
         self._orchestrator.close()
         return 0
+
+    def _take_seat_news(self) -> list[str]:
+        """The lines since the last prompt, without those about a seat that was replaced."""
+        news = [self._seat_news.popleft() for _ in range(len(self._seat_news))]
+        return [line for seat, line in news if seat is self._orchestrator.seat.seat]
 
     def _greet(self) -> None:
         seat = self._orchestrator.seat
@@ -131,6 +138,8 @@ class TerminalSession:
                     self._painter.notice(f"Nothing was sent. Type /{name} again to continue here.")
                 elif not self._builtins.run(name, rest):
                     self._ask(lambda: self._orchestrator.command(line))
+                elif name == "license":
+                    self._seat_news.clear()  # The report describes the present state.
             elif line.startswith("!"):
                 if command := line[1:].strip():
                     self._say(self._ink(self._orchestrator.shell(command), "faint"))
@@ -187,7 +196,7 @@ class TerminalSession:
     def _changed(self, sentence: str) -> None:
         """On a thread of the SDK: keep the line for the next prompt, and redraw the one below it."""
         if sentence:
-            self._seat_news.append(sentence)
+            self._seat_news.append((self._orchestrator.seat.seat, sentence))
         self._redraw()
 
     def _redraw(self) -> None:
