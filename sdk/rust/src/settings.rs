@@ -116,7 +116,7 @@ impl Settings {
     }
 
     /// The key among the options.
-    fn key_option(&self) -> Option<Given> {
+    pub(crate) fn key_option(&self) -> Option<Given> {
         Given::option("license_key", self.options.license_key.as_deref().map(String::as_str))
     }
 

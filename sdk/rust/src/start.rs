@@ -50,6 +50,8 @@ pub(crate) struct Start {
     /// The files of the kept key, whichever program of this product has written them.
     pub(crate) key_files: Option<KeptKey>,
     pub(crate) source: KeySource,
+    /// Whether the user has just entered the key.
+    pub(crate) is_just_entered: bool,
     /// The system-wide file, if the key is from there.
     pub(crate) system_file: Option<PathBuf>,
 }
@@ -128,6 +130,7 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
         kept_key: if keeps_key { settings.kept_key()? } else { None },
         key_files: settings.kept_key().ok().flatten(),
         source: identity.source,
+        is_just_entered: keeps_key && settings.key_option().is_some(),
         system_file,
         files: identity.files,
         license: identity.license,

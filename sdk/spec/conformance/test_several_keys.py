@@ -7,13 +7,12 @@ from pathlib import Path
 
 import pytest
 from usher_client.testing import FakeUsher
-from usher_kit import WITHIN, Json
+from usher_kit import Json
 
 from .machine import DAY, Machine
 from .program import Program, Sdk
 from .test_clocks import start
 from .test_permit_stops import keep_key
-from .test_permits import Silence
 from .test_product_file import as_administrator, embed
 from .vendor import Vendor
 
@@ -35,31 +34,13 @@ def with_file(machine: Machine, sdk: Sdk, text: str) -> tuple[Program, Path]:
     return machine.run(sdk, {"STUDIO_USHER_SYSTEM_DIR": str(machine.folder)}, license_key=""), file
 
 
-@pytest.mark.parametrize("was_kept", ["true", "false"])
-def test_the_key_of_a_valid_permit_waits_for_no_server(
-    sdk: Sdk, machine: Machine, activating: FakeUsher, was_kept: str
-) -> None:
-    machine.options["product"] = "coditect"
-    assert start(machine, sdk, keep_key=was_kept) == "active"
-    silence = Silence(activating)
-    try:
-        program = machine.run(sdk, keep_key="true", timeout=4 * WITHIN).acquire()
-        assert silence.reached.wait(WITHIN)
-        assert [program.seat[name] for name in ("state", "last_contact", "warnings")] == ["active", None, []]
-    finally:
-        silence.ended.set()
-    program.wait_for_contact(0)
-    assert len(list((machine.folder / "state").glob("key-*.json"))) == 1
-
-
-def test_the_key_of_an_ended_activation_is_checked_in_the_background(
-    sdk: Sdk, machine: Machine, activating: FakeUsher
-) -> None:
+def test_entering_the_key_again_asks_the_server(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
     keep_key(machine, sdk)
     activating.end_activations()
     program = machine.run(sdk, license_key=activating.license_key).acquire()
-    assert (program.events(2), program.seat["reason"]["action"]) == (["active", "lost"], "enter_key")
-    assert [program.acquire().seat["activation"]] == [one.id for one in activating.activations]
+    assert [program.seat["activation"]] == [one.id for one in activating.activations]
+    with activating.cut_off():
+        assert "could not be checked" in program.acquire().seat["warnings"][0]
     assert start(machine, sdk, license_key="") == "active"
 
 

@@ -130,12 +130,15 @@ class Checks:
 
     def _resume(self, held: HeldPermit) -> bool:
         held = self._take(held)
-        if not held.can_start(self._clock.now(), self._released):
+        can_start = held.can_start(self._clock.now(), self._released)
+        if not can_start or (self._keys.is_kept and self._keys.is_argument):
             # A start that is refused has seen the time too.
             self._held = self._files.update(held, self._counted)
-            error = self._check(is_awaited=True, has_spare=self._other() is not None)
+            error = self._check(is_awaited=True, has_spare=can_start or self._other() is not None)
             may_acquire = not isinstance(error, (LicenseRevoked, *_STOPS))
-            if isinstance(error, Refused):
+            if can_start and error and not (isinstance(error, (*_ENDS, *_STOPS)) or is_activation_lost(error)):
+                log.warning("The license key could not be checked. The earlier activation of this computer is used")
+            elif isinstance(error, Refused):
                 if may_acquire and self._has_key:
                     return False
                 raise error
@@ -196,7 +199,7 @@ class Checks:
 
     def _checks_at_start(self, now: Reading) -> bool:
         held = self._held
-        if self._keys.is_kept and self._keys.is_explicit and self.is_of_key:
+        if self._keys.is_kept and self._keys.is_explicit and not self._keys.is_argument and self.is_of_key:
             return True
         has_tried = held.tried is not None and abs(now.wall - held.tried) < START_CHECK_SECONDS
         is_old = held.mark.reached_by(now) - held.permit.claims.iat >= START_CHECK_SECONDS

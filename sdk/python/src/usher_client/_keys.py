@@ -94,6 +94,7 @@ class Keys:
     is_kept: bool
     is_given: bool
     """Whether the entered key is that of the argument, a variable or the system-wide file."""
+    is_argument: bool = False
     file: Optional[Path] = None
     """The system-wide file, if it has a key and neither the argument nor a variable does."""
 

@@ -219,7 +219,7 @@ def _read(given: Mapping[str, Any], scope: Scope) -> Settings:
     roots = read_roots(scope.root, env)
     keys = read_keys(key, scope.product, scope.trial_key, directory, roots, keep_key=keep_key)
     is_argument = argument("license_key", given["license_key"]) is not None
-    keys = dataclasses.replace(keys, file=None if is_argument else scope.key_file)
+    keys = dataclasses.replace(keys, is_argument=is_argument, file=None if is_argument else scope.key_file)
     license_ = license_of(keys, key, scope.product, given["instance"], env)
     if replace and not is_activation(replace):
         raise ConfigurationError("replace is not the id of a machine. Take it from machines(); it begins with act_.")

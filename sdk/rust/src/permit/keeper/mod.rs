@@ -15,6 +15,7 @@ use crate::progress::{Progress, Shared};
 use crate::protocol::{Ending, PASS_OVER_SECONDS, Phase, SAVE_SECONDS, Standing, State, StateChange, UNSAVED_SECONDS};
 use crate::settings::KeySource;
 use crate::start::{SPARE_AFTER_SECONDS, Start};
+use crate::warnings::warning;
 
 const ACTIVATION_ENDED: &str = "ACTIVATION_ENDED";
 const FLOATING: &str = "floating";
@@ -90,8 +91,9 @@ impl Keeper {
         let is_doubtful =
             has_changed || held.permit.has_ended_by(held.mark.reached_by(&now)) || held.mark.is_set_back(&now);
         let since_attempt = tried.map(|wall| (now.wall - wall).abs());
+        let is_entered = start.kept_key.is_some() && !start.is_just_entered;
         let is_due = is_doubtful
-            || start.kept_key.is_some()
+            || is_entered
             || schedule::is_due_at_start(held.permit.check_every(), held.age(&now), since_attempt);
         let mut keeper = Self::new(held.clone(), own.clone(), start);
         if is_due {
@@ -113,15 +115,17 @@ impl Keeper {
         self.held.permit.claims.is_trial
     }
 
-    /// Decides whether the seat starts from a stored permit. It is checked first if it does not allow that.
+    /// Decides whether the seat starts from a stored permit. It is checked first if it does not allow that, or if its
+    /// key was just entered.
     pub(crate) fn start(&mut self, start: &Start, exchange: &mut Exchange, shared: &Shared) -> Result<(), NotStarted> {
         let released = start.released;
-        if self.held.allow_start(released, &shared.clock.now()).is_ok() {
+        let can_start = self.held.allow_start(released, &shared.clock.now()).is_ok();
+        if can_start && !start.is_just_entered {
             return Ok(());
         }
         // A start that is refused has seen the time too. A file that is gone leaves the decision to the server.
         let _ = self.sync(&shared.clock);
-        if start.spare.is_some() {
+        if can_start || start.spare.is_some() {
             self.timeout = start.timeout.min(SPARE_AFTER_SECONDS);
         }
         let result = self.round(exchange, shared, PASS_OVER_SECONDS);
@@ -130,6 +134,10 @@ impl Keeper {
             Err(Failure::Ended(error)) => {
                 let has_key = !self.has_forgotten_key || self.source != KeySource::Kept;
                 (error.clone(), has_key && error.code() == ACTIVATION_ENDED)
+            }
+            Err(Failure::Left(error)) if can_start && Stop::of(&error).is_none() && !error.is_activation_lost() => {
+                warning!("The license key could not be checked. The earlier activation of this computer is used");
+                return Ok(());
             }
             Err(Failure::Left(error)) if error.is_refusal() => (error.clone(), Stop::of(&error).is_none()),
             result => match (self.held.allow_start(released, &shared.clock.now()), result) {
