@@ -114,6 +114,21 @@ async fn a_trial_that_began_before_the_date_was_confirmed_keeps_its_length() {
     let machine = Machine::number(1);
     let permit = machine.acquire(&server, &sold.key, &[]).await.expect(200);
     lags(true).await;
+    let (new, extend) = (
+        json!({"plan": "pro", "customer": "crm-1", "term_seconds": 86_400}),
+        json!({"by": "5d"}),
+    );
+    // "Reference,Term\nB,5d\n"
+    let import = json!({"file": "UmVmZXJlbmNlLFRlcm0KQiw1ZAo=", "plan": "pro"});
+    let extension = format!("/licenses/{}/extend", sold.license);
+    server
+        .post(&extension, json!({"expires_at": day(90)}))
+        .await
+        .expect(200);
+    for (path, body) in [("/licenses", new), (&extension, extend), ("/imports", import)] {
+        let problem = server.post(path, body).await.expect(400);
+        assert!(problem.to_string().contains("the cluster clock lags"), "{problem}");
+    }
     server
         .post("/cluster/clock/confirm", json!({"time": day(20)}))
         .await

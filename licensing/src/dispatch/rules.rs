@@ -80,7 +80,7 @@ impl Ledger {
             // The clock was already changed by the entry's time. This command only records in the audit log that a
             // majority agreed.
             Command::StepClock { .. } => Ok(Outcome::Done),
-            Command::NoteClockLag { lags } => Ok(self.note_clock_lag(*lags)),
+            Command::NoteClockLag { since } => Ok(self.note_clock_lag(*since)),
             Command::RaiseClusterVersion { version } => self.raise_cluster_version(*version),
             Command::BeginEpoch { epoch } => self.begin_epoch(*epoch),
             Command::CreatePerson(create) => self.create_person(create),

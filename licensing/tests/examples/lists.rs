@@ -117,7 +117,7 @@ pub(super) fn commands() -> Vec<Command> {
         Command::PassOverTicket {
             ticket: TicketNo::new(9),
         },
-        Command::NoteClockLag { lags: true },
+        Command::NoteClockLag { since: Some(super::AT) },
     ]
 }
 

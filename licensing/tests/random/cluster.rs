@@ -62,7 +62,9 @@ pub(super) const STEP: Maker = Maker(1, |dice| Command::StepClock {
     to: dice.now,
 });
 
-pub(super) const LAG: Maker = Maker(1, |dice| Command::NoteClockLag { lags: !dice.one_in(4) });
+pub(super) const LAG: Maker = Maker(1, |dice| Command::NoteClockLag {
+    since: (!dice.one_in(4)).then(|| dice.ledger.at()),
+});
 
 pub(super) const EPOCH: Maker = Maker(2, |dice| {
     let to = At::from_ms(dice.now.ms() - 1_000 * u64::from(dice.below(300)));

@@ -71,6 +71,12 @@ pub fn notice(status: &ClusterStatus, is_site: bool) -> Option<String> {
     })
 }
 
+/// Why no length of time is counted from today while the cluster clock lags: it could be over when the clock catches up.
+pub fn today_is_unknown(ledger: &Ledger) -> Option<&'static str> {
+    let problem = "the cluster clock lags, so this cannot be counted from today; give a date, or follow the advice of `usher status`";
+    ledger.clock_lag().map(|_| problem)
+}
+
 /// The end of a refusal of a date, if the cluster clock that has judged it is far from this node's system clock.
 pub(crate) fn remark(api: &Api) -> Option<String> {
     let (at, own) = (api.cluster().ledger(Ledger::at), At::from_ms(api.unix_ms()));

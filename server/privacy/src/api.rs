@@ -124,6 +124,7 @@ async fn export_personal_data(
         cursor,
     } = request.value;
     let cursor = cursor.as_deref().map(str::parse).transpose()?;
+    let _turn = api.read_turn(None).await?;
     let subject = named(&api, customer.as_deref(), person.as_deref()).await?;
     let whose = subject.whose(&api).await?;
     if cursor.is_none() {
@@ -166,6 +167,7 @@ async fn erase_personal_data(
 
 /// Without a caller, it only reports.
 async fn erasure(api: Api, caller: Option<Caller>, request: ErasureRequest) -> Result<Answer<ErasureReport>, ApiError> {
+    let _turn = api.read_turn(None).await?;
     let subject = named(&api, request.customer.as_deref(), request.person.as_deref()).await?;
     let field = request.person.map_or("customer", |_| "person");
     api.require(Feature::Erasure, field)?;

@@ -280,12 +280,16 @@ pub(super) async fn view(api: &Api) -> ClusterView {
 
 fn notices(api: &Api) -> Vec<String> {
     let first_day = api.cluster().ledger(|ledger| {
-        Some(format!(
-            "The cluster was restored or recovered from its state at {}. Repeat the changes that were made after that. \
-             Until {}, applications whose license is refused keep their offline grace.",
-            Timestamp(ledger.epoch()?.continues_from),
-            Timestamp(ledger.unsettled_until()?)
-        ))
+        let epoch = ledger.epoch()?;
+        let from = Timestamp(epoch.continues_from);
+        let advice = match epoch.cause.set_back_to() {
+            Some(_) => format!("The cluster clock was set back from {from}. Check the dates that were set while it was wrong."),
+            None => format!(
+                "The cluster was restored or recovered from its state at {from}. Repeat the changes that were made after that."
+            ),
+        };
+        let until = Timestamp(ledger.unsettled_until()?);
+        Some(format!("{advice} Until {until}, applications whose license is refused keep their offline grace."))
     });
     api.cluster()
         .notices()

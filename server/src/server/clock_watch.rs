@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use licensing::command::{Command, Proposal};
-use licensing::time::Span;
+use licensing::ledger::Ledger;
+use licensing::time::{At, Span};
 use licensing::version::Feature;
 use raft::{Cluster, ClusterStatus};
 use tokio::time::{Instant, interval};
@@ -28,11 +29,12 @@ const ENDS_REPEATED_AFTER: Duration = Duration::from_secs(86_400);
 pub(super) async fn run((cluster, signer, api_tls): (Cluster, Arc<Signer>, Option<Arc<ApiTls>>)) {
     let mut looks = interval(LOOK_EVERY);
     let (mut clocks_warned, mut logged, mut logged_at) = (None, Vec::new(), Instant::now());
+    let mut right_at = cluster.ledger(Ledger::at);
     loop {
         looks.tick().await;
         let status = cluster.status();
         warn_of_clocks(&cluster, &status, &mut clocks_warned);
-        note_lag(&cluster, &status).await;
+        note_lag(&cluster, &status, &mut right_at).await;
         if logged_at.elapsed() >= ENDS_REPEATED_AFTER {
             (logged, logged_at) = (Vec::new(), Instant::now());
         }
@@ -46,15 +48,22 @@ pub(super) async fn run((cluster, signer, api_tls): (Cluster, Arc<Signer>, Optio
     }
 }
 
-/// If the proposal fails, the next look repeats it.
-async fn note_lag(cluster: &Cluster, status: &ClusterStatus) {
-    let is_known = status.leader == Some(status.node) && status.system_time.is_some();
+/// `right_at` is the last time at which no lag was seen. If the proposal fails, the next look repeats it.
+async fn note_lag(cluster: &Cluster, status: &ClusterStatus, right_at: &mut At) {
+    let is_leader = status.leader == Some(status.node);
+    if is_leader && status.system_time.is_none() {
+        return;
+    }
     let (is_supported, lagged) =
         cluster.ledger(|it| (it.supports(Feature::ClockCorrections), it.clock_lag().is_some()));
-    let lags = needs_confirmation(status) || (lagged && behind(status) > CAUGHT_UP_WITHIN);
-    if is_known && is_supported && lags != lagged {
+    let lags = is_leader && (needs_confirmation(status) || (lagged && behind(status) > CAUGHT_UP_WITHIN));
+    if !lags {
+        *right_at = status.at;
+    }
+    if is_leader && is_supported && lags != lagged {
+        let since = lags.then_some(*right_at);
         _ = cluster
-            .propose(Proposal::by_system(Command::NoteClockLag { lags }))
+            .propose(Proposal::by_system(Command::NoteClockLag { since }))
             .await;
     }
 }

@@ -4786,7 +4786,8 @@ export interface components {
             amount: number;
             /**
              * Format: int32
-             * @description What a request without a reservation, or one of the group, can get now; 0 while the license cannot be used.
+             * @description What a request without a reservation, or one of the group, can get now; 0 while the license cannot be used or has no
+             *     free seat.
              */
             free: number;
             unit: string;

@@ -16,9 +16,14 @@ export function AllAssignedNote({ license, id }: { license: License; id: string 
   if (!isAllAssigned(license)) return null;
   const seats = assignableSeats(license);
   const all = seats === 1 ? 'The only seat is assigned' : `All ${seats.toLocaleString('en')} seats are assigned`;
+  const beyond = license.seats.assigned - seats;
+  const advice =
+    beyond > 0
+      ? `More people are assigned than can work at once. Remove ${beyond.toLocaleString('en')}`
+      : `${all}. Remove one first`;
   return (
     <Text id={id} size="sm" c="dimmed">
-      {seats === 0 ? 'The license has no seats' : `${all}. Remove one first, or add seats to the license`}.
+      {seats === 0 ? 'The license has no seats' : `${advice}, or add seats to the license`}.
     </Text>
   );
 }

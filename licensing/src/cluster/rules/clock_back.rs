@@ -152,9 +152,10 @@ impl Ledger {
 
     fn set_history_back(&mut self, to: At) {
         self.hours.set_back(Hour::of(to));
-        // A license starts when it was created, unless a date was chosen, and so do its figures.
+        // A license starts when it was created, unless a later date was chosen, and so do its figures.
         for mut license in copies(self.catalogue.licenses.iter().filter(|license| license.created_at > to)) {
-            if license.starts_at == license.created_at {
+            let has_started = to < license.starts_at && license.starts_at <= license.created_at;
+            if license.starts_at == license.created_at || (has_started && self.supports(Feature::ClockCorrections)) {
                 license.starts_at = to;
             }
             license.created_at = to;

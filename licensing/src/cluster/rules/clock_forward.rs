@@ -7,7 +7,7 @@ use crate::ledger::Ledger;
 use crate::outcome::Outcome;
 use crate::time::{At, Span};
 
-/// The leader reports a lag within this time.
+/// The leader reports a lag within this time. One that has just caught up with the log may name an earlier start.
 const REPORTED_WITHIN: Span = Span::from_secs(60);
 
 impl Ledger {
@@ -16,12 +16,12 @@ impl Ledger {
         self.clock_lag.get(()).copied()
     }
 
-    pub(crate) fn note_clock_lag(&mut self, lags: bool) -> Outcome {
-        if !lags {
-            self.clock_lag.remove(());
-        } else if self.clock_lag().is_none() {
-            let since = At::from_ms(self.meta.at.ms().saturating_sub(REPORTED_WITHIN.ms()));
-            self.clock_lag.put(ClockLag { since });
+    pub(crate) fn note_clock_lag(&mut self, since: Option<At>) -> Outcome {
+        let earliest = At::from_ms(self.meta.at.ms().saturating_sub(REPORTED_WITHIN.ms()));
+        match since.map(|since| since.max(earliest)) {
+            None => _ = self.clock_lag.remove(()),
+            Some(since) if self.clock_lag().is_none() => self.clock_lag.put(ClockLag { since }),
+            Some(_) => {}
         }
         Outcome::Done
     }

@@ -24,6 +24,12 @@ impl Ledger {
     /// Rejects a loan that the license or the machine's other loans do not allow.
     pub(crate) fn claim_for_loan(&self, terms: Terms<'_>, borrow: &Borrow) -> Result<Claim, Rejection> {
         check_end(terms, borrow.until, self.meta.at)?;
+        // Its seat would be held for the lag too.
+        if self.clock_lag().is_some() {
+            return Err(not_allowed(
+                "no seat can be borrowed while the cluster clock lags; see `usher status`",
+            ));
+        }
         let hardware = self.borrower(terms, borrow)?;
         // A loan has no mark. Among clones, an extension belongs to the seat that is borrowed already.
         let extended = self

@@ -390,6 +390,7 @@ pub enum Command {
     },
     /// The cluster clock has begun or ceased to wait for proof that the system clocks are right.
     NoteClockLag {
-        lags: bool,
+        /// The last time at which the leader saw no lag; `None` if the lag is over.
+        since: Option<At>,
     },
 }

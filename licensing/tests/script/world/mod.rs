@@ -438,7 +438,7 @@ impl World {
             "clock-lags" => (
                 Actor::System,
                 Command::NoteClockLag {
-                    lags: words.plain(1) == "yes",
+                    since: (words.plain(1) == "yes").then_some(self.now),
                 },
             ),
             "extra-seats" | "end-extra-seats" | "replace-key" | "end-previous-key" => {

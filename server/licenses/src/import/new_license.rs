@@ -10,6 +10,7 @@ use licensing::site::POOLS_MAX;
 use licensing::time::At;
 use licensing::version::Feature;
 use licensing::write::Write;
+use usher_api::clocks::today_is_unknown;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
 
@@ -52,6 +53,10 @@ impl NewLicenses {
             (None, None) => terms.term.map(|_| ledger.at()),
             (start, _) => start,
         };
+        if let (Some(When::FromNow(_)), Some(problem)) = (terms.ends, today_is_unknown(ledger)) {
+            let field = if terms.term.is_some() { Field::Term } else { Field::Ends };
+            row.refuse(field, problem.to_owned());
+        }
         if past_end.is_some() {
             row.note("Some new licenses have ended already");
         }

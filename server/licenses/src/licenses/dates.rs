@@ -9,6 +9,7 @@ use licensing::time::{At, Span};
 use licensing::version::Feature;
 use licensing::write::Write;
 use serde::{Deserialize, Serialize};
+use usher_api::clocks::today_is_unknown;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
 use usher_api::{Api, time_zone};
@@ -101,6 +102,9 @@ impl NewDates {
                 });
             }
             (Some(seconds), _) => {
+                if let (None, Some(problem)) = (create.starts_at, api.cluster().ledger(today_is_unknown)) {
+                    return refuse(problem);
+                }
                 let start = create.starts_at.unwrap_or_else(|| api.cluster().ledger(Ledger::at));
                 (create.starts_at, create.expires_at) = (Some(start), Some(start.after(Span::from_secs(seconds))));
             }

@@ -9,6 +9,7 @@ use licensing::version::Feature;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::clocks::today_is_unknown;
 use usher_api::http::extract::{InPath, MaybeJson};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
@@ -78,6 +79,9 @@ fn renewal(ledger: &Ledger, id: LicenseId, by: &str) -> Result<Command, ApiError
         };
         return Err(ApiError::field("by", problem));
     };
+    if let Some(problem) = today_is_unknown(ledger) {
+        return Err(ApiError::field("by", problem));
+    }
     let end = pasted::after(Timestamp(end.max(ledger.at())).into(), by, &time_zone::of(ledger)).map_err(refuse)?;
     Ok(Command::RenewLicense {
         license: id,
