@@ -70,5 +70,9 @@ resource "terraform_data" "kms_key" {
       condition     = alltrue(local.replaced_bits) ? !local.replaces_key || length(var.earlier_kms_keys) > 0 : contains(local.hashes, local.previous_hash)
       error_message = "Each pod needs its old key once more. To change the key, add the previous kms_key to earlier_kms_keys. To stop sealing, first apply with that key and seal.decrypt."
     }
+    precondition {
+      condition     = try(coalesce(var.values.seal.kmsKey, "none"), coalesce(var.kms_key, "none")) == coalesce(var.kms_key, "none")
+      error_message = "The pods get no access to a key in values.seal.kmsKey. Remove that value, and set kms_key."
+    }
   }
 }

@@ -7,6 +7,15 @@ resource "terraform_data" "first_service" {
   }
 }
 
+resource "terraform_data" "first_namespace" {
+  input            = var.name
+  triggers_replace = [var.existing_cluster]
+
+  lifecycle {
+    ignore_changes = [input]
+  }
+}
+
 # The chart refuses another name too, but by then the apply has taken the bucket and the seal key from the running pods.
 resource "terraform_data" "service" {
   input = local.service
@@ -15,6 +24,10 @@ resource "terraform_data" "service" {
     precondition {
       condition     = local.service == terraform_data.first_service.input
       error_message = "Another name starts an empty cluster with new volumes. Set values.fullnameOverride to ${terraform_data.first_service.input}, or see Operate in docs/operate/gke.md."
+    }
+    precondition {
+      condition     = var.name == terraform_data.first_namespace.input
+      error_message = "Another name uninstalls usher and starts an empty cluster in another namespace. Set name to ${terraform_data.first_namespace.input}, or see Operate in docs/operate/gke.md."
     }
   }
 }

@@ -6,6 +6,15 @@ run "first" {
   }
 }
 
+run "a_key_in_the_values_would_get_no_grant" {
+  command = plan
+  variables {
+    kms_key = "projects/example/locations/europe/keyRings/usher/cryptoKeys/seal"
+    values  = { seal = { kmsKey = "projects/example/locations/europe/keyRings/usher/cryptoKeys/next" } }
+  }
+  expect_failures = [terraform_data.kms_key]
+}
+
 run "another_seal_key_needs_the_earlier_one" {
   command = plan
   variables {

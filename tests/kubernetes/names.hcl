@@ -25,3 +25,21 @@ run "the_manual_allows_it" {
     replace = [terraform_data.first_service]
   }
 }
+
+run "another_namespace_stops_the_plan" {
+  command = plan
+  variables {
+    name = "licensing"
+  }
+  expect_failures = [terraform_data.service]
+}
+
+run "the_manual_allows_another_namespace" {
+  command = plan
+  variables {
+    name = "licensing"
+  }
+  plan_options {
+    replace = [terraform_data.first_namespace]
+  }
+}
