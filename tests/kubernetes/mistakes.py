@@ -158,3 +158,30 @@ def test_a_kept_digest_that_would_not_start_is_refused(cluster, earlier):
 def test_a_kept_tag_without_a_version_gets_a_warning(cluster, earlier):
     install_earlier(cluster, earlier, image={"tag": "stable"})
     assert "the same as with chart 0.3.0" in cluster.helm(f"upgrade usher {CHART} --reuse-values")
+
+
+def test_the_seal_key_is_not_dropped(cluster):
+    cluster.upgrade(seal={"secret": "seal1"})
+    for seal in ({}, {"decrypt": True}):
+        with pytest.raises(Failed, match="would start sealed"):
+            cluster.upgrade(seal=seal)
+    cluster.upgrade(seal={"secret": "seal1", "decrypt": True})
+    cluster.upgrade()
+    cluster.upgrade(seal={"kmsKey": "projects/p/locations/l/keyRings/r/cryptoKeys/k"})
+    with pytest.raises(Failed, match="would start sealed"):
+        cluster.upgrade()
+    cluster.upgrade(rollout="forced")
+
+
+def test_other_volumes_are_refused_before_any_change(cluster):
+    cluster.upgrade()
+    for storage in ({"size": "20Gi"}, {"className": "other"}):
+        with pytest.raises(Failed, match="Grow the volumes"):
+            cluster.upgrade(storage=storage, service={"port": 8443})
+    assert cluster.kubectl("get service usher -o jsonpath={.spec.ports[0].port}") == "443"
+    cluster.upgrade(storage={"size": "10240Mi"})
+
+
+def test_a_blank_network_policy_gets_a_warning(cluster):
+    cluster.upgrade(networkPolicy={"enabled": None})
+    assert "networkPolicy.enabled is blank" in cluster.helm("get notes usher")

@@ -346,12 +346,15 @@ def test_a_forced_rollout_restarts_a_ready_pod(cluster, way):
     until(lambda: cluster.having(changed="yes") == PODS, "three new pods", within=60)
 
 
-@pytest.mark.parametrize(
-    "rescue",
-    [{"recover": {"pod": "usher-1", "epoch": 1}}, {"restore": {"now": "2027-03-01T14:30Z", "from": "s3://b"}}],
-    ids=["recover", "restore"],
-)
-def test_a_recovery_or_restore_is_an_exception_only_once(cluster, rescue):
+def test_a_restore_is_no_exception(cluster):
+    install(cluster, cluster.upgrade)
+    cluster.stop("usher-0")
+    with pytest.raises(Failed, match="usher-0 is not ready"):
+        cluster.upgrade(restore={"now": "2020-01-01T00:00Z", "from": "s3://b"})
+
+
+def test_a_recovery_is_an_exception_only_once(cluster):
+    rescue = {"recover": {"pod": "usher-1", "epoch": 1}}
     install(cluster, cluster.upgrade)
     cluster.stop("usher-0")
     cluster.upgrade(**rescue, **CHANGE)

@@ -1,5 +1,6 @@
 {{/* Refuses values that contradict each other or the installed release. values.schema.json checks each one alone. */}}
 {{- define "usher.checks" -}}
+{{- include "usher.checkBlanks" . }}
 {{- $name := include "usher.name" . }}
 {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,50}[a-z0-9])?$" $name) }}
   {{- fail (printf "%s must begin with a letter and have at most 52 letters, digits or dashes; set fullnameOverride" $name) }}
@@ -35,4 +36,22 @@
   {{- include "usher.checkReplicas" . }}
 {{- end }}
 {{- include "usher.checkImage" . }}
+{{- include "usher.checkStorage" . }}
+{{- end }}
+
+{{/* Helm removes a blank value together with its default. List only values that every released chart has: --reuse-values adds none. */}}
+{{- define "usher.checkBlanks" -}}
+{{- $needed := list "replicas" "drainSeconds" "clusterDomain" "bootstrap.secret" "storage.size" "service.port" }}
+{{- if or .Values.backup.destination .Values.backup.claim }}
+  {{- $needed = concat $needed (list "backup.intervalSeconds" "backup.keepLast" "backup.keepDays") }}
+{{- end }}
+{{- range $path := $needed }}
+  {{- $value := $.Values.AsMap }}
+  {{- range splitList "." $path }}
+    {{- $value = get ($value | default dict) . }}
+  {{- end }}
+  {{- if has (toString $value) (list "" "<nil>") }}
+    {{- fail (printf "%s is blank; give it a value, or remove its line to get the default" $path) }}
+  {{- end }}
+{{- end }}
 {{- end }}

@@ -33,3 +33,42 @@
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* Refuses pods without the seal key of the installed ones. Takes the context and the new pod's spec. */}}
+{{- define "usher.checkSeal" -}}
+{{- $container := first (last .).containers }}
+{{- with first . }}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "usher.name" .) }}
+{{- $installed := "off" }}
+{{- range dig "spec" "template" "spec" "containers" list $set }}
+  {{- range .env }}
+    {{- if eq .name "USHER_SEAL__KEY" }}{{ $installed = .value | default "off" }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- $hasSetting := false }}
+{{- range $container.env }}
+  {{- $hasSetting = or $hasSetting (eq (toString .name) "USHER_SEAL__KEY") }}
+{{- end }}
+{{- $hasFile := ne $installed "file:/run/usher/seal/key" }}
+{{- range $container.volumeMounts }}
+  {{- $hasFile = or $hasFile (hasPrefix "/run/usher/seal" (toString .mountPath)) }}
+{{- end }}
+{{- if and (ne $installed "off") (not (and $hasSetting $hasFile)) (ne (toString .Values.rollout) "forced") }}
+  {{- $advice := "Keep seal.secret or seal.kmsKey. To stop sealing or use another kind of key, first upgrade with both the old key and seal.decrypt or the new key. If the volumes are not encrypted, use rollout=forced" }}
+  {{- fail (printf "the pods would start sealed, because this change removes their seal key %s. %s" $installed $advice) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Kubernetes refuses other volumes too, but by then Helm has changed the other objects. */}}
+{{- define "usher.checkStorage" -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "usher.name" .) }}
+{{- range dig "spec" "volumeClaimTemplates" list $set }}
+  {{- $size := .spec.resources.requests.storage }}
+  {{- $class := .spec.storageClassName | default "" }}
+  {{- $resized := ne (include "usher.quantity" $size) (include "usher.quantity" $.Values.storage.size) }}
+  {{- if and (eq .metadata.name "data") (or $resized (ne $class ($.Values.storage.className | default ""))) }}
+    {{- fail (printf "a StatefulSet's volumes cannot change. Keep storage.size at %s and storage.className at %q, or see Grow the volumes in docs/operate/kubernetes.md" $size $class) }}
+  {{- end }}
+{{- end }}
+{{- end }}

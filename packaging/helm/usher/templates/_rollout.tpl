@@ -18,8 +18,8 @@ if every pod above the one that is down has it already.
 {{- $set := lookup "apps/v1" "StatefulSet" $namespace $name }}
 {{- $down := list }}
 {{- $restarted := "" }}
-{{- $rescue := or .Values.recover.pod .Values.restore.now }}
-{{- $wanted := list (print "USHER_RECOVER__EPOCH=" (int .Values.recover.epoch)) (print "USHER_RESTORE__NOW=" .Values.restore.now) }}
+{{- $rescue := .Values.recover.pod }}
+{{- $wanted := print "USHER_RECOVER__EPOCH=" (int .Values.recover.epoch) }}
 {{- range until (int .Values.replicas) }}
   {{- $podName := printf "%s-%d" $name . }}
   {{- $pod := lookup "v1" "Pod" $namespace $podName }}
@@ -43,9 +43,9 @@ if every pod above the one that is down has it already.
     {{- if and $down (or $changed (include "usher.differs" (list $spec $live ""))) }}
       {{- $restarted = $podName }}
     {{- end }}
-    {{- /* Values that are left from a finished recovery or restore are no exception. */}}
+    {{- /* Values that are left from a finished recovery are no exception. */}}
     {{- range (first $pod.spec.containers).env }}
-      {{- $rescue = and $rescue (not (has (print .name "=" .value) $wanted)) }}
+      {{- $rescue = and $rescue (ne (print .name "=" .value) $wanted) }}
     {{- end }}
   {{- end }}
 {{- end }}

@@ -8,6 +8,7 @@
   {{- $annotations = merge (dict "usher/version" (include "usher.imageVersion" .)) $annotations }}
 {{- end }}
 {{- $checksum := list $labels $annotations (fromYaml $server) | toJson | sha256sum | trunc 16 }}
+{{- include "usher.checkSeal" (list . (fromYaml $server).spec) }}
 {{- if include "usher.isGuarded" . }}
   {{- include "usher.checkRollout" (list . $checksum (fromYaml $server).spec) }}
 {{- end -}}
