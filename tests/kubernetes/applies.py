@@ -167,13 +167,15 @@ def test_values_add_to_what_the_module_renders(cluster, home):
     names = {"fullnameOverride": "licensing", "serviceAccount": {"name": "pods"}}
     empty = {"trustedProxies": [], "extraObjects": None, "networkPolicy": {"egress": [], "apiFrom": []}}
     copied = {"trustedProxies": ["35.191.0.0/16"], "extraObjects": [POLICY]}
-    cases = {"plain": {}, "added": ADDITIONS, "empty": empty, "copied": copied, "named": names}
+    # The additions are last, because an installed release keeps its seal key.
+    cases = {"plain": {}, "empty": empty, "copied": copied, "added": ADDITIONS}
     inputs = {name: {"name": cluster.namespace, "values": values} for name, values in cases.items()}
     # An installed release keeps its name.
-    inputs["named"]["name"] += "-named"
-    module.replace_tests(home, inputs, os.environ["KUBECONFIG"])
+    variables = f'variables {{\nname = "{cluster.namespace}-named"\nvalues = {json.dumps(names)}\n}}'
+    renamed = f'run "named" {{\n{variables}\nplan_options {{ replace = [terraform_data.first_namespace] }}\n}}\n'
+    module.replace_tests(home, inputs, os.environ["KUBECONFIG"], renamed)
     states = module.apply(home)
-    plain, added, emptied, replaced, named = (module.rendered(home, states[name]) for name in cases)
+    plain, emptied, replaced, added, named = (module.rendered(home, states[name]) for name in [*cases, "named"])
 
     # A restore has more time to start.
     lost = {fact for fact in facts(plain) - facts(added) if not {"usher/checksum", "startupProbe"} & set(fact)}

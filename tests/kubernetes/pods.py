@@ -52,7 +52,7 @@ def guards(usher: Installation) -> None:
 
 def grow_volumes(usher: Installation) -> None:
     usher.set(storage={"size": "20Gi"})
-    usher.is_refused(UPGRADE, "updates to statefulset spec")
+    usher.is_refused(UPGRADE, "Grow the volumes")
     before = usher.kubelet.endpoints()
     usher.follow("Grow the volumes")
     expect(usher.kubelet.endpoints() == before, "the pods kept running")
