@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
+use licensing::ledger::Ledger;
 use serde_json::{Value, json};
 
 use crate::activations::{Machine, with_clock};
@@ -104,7 +105,7 @@ async fn a_trial_that_began_before_the_date_was_confirmed_keeps_its_length() {
     let (server, clock) = with_clock().await;
     let sold = server.sell(json!({"trial_seconds": 14 * 86_400})).await;
     let lags = async |expected: bool| {
-        let lag = || server.server.node().cluster().ledger(|ledger| ledger.clock_lag());
+        let lag = || server.server.node().cluster().ledger(Ledger::clock_lag);
         until("the leader's report", async || {
             (lag().is_some() == expected).then_some(())
         })

@@ -253,7 +253,7 @@ impl TestServer {
             ..Seams::system(Arc::new(MemoryDisk::new().unwrap()))
         };
         let dir = tempfile::tempdir().unwrap();
-        join_in(dir.path(), &founder, &token, joiner, &seams, None)
+        Box::pin(join_in(dir.path(), &founder, &token, joiner, &seams, None))
             .await
             .unwrap();
         let keys = Keys::load(dir.path()).unwrap();
@@ -266,7 +266,7 @@ impl TestServer {
             },
             ..on_loopback(peer_address)
         };
-        let server = Server::start(config, &keys, seams.clone()).await.unwrap();
+        let server = Box::pin(Server::start(config, &keys, seams.clone())).await.unwrap();
         Self {
             server,
             keys,

@@ -148,7 +148,7 @@ impl<'a> Lists<'a> {
         }
     }
 
-    /// `key` tells the rows of the list apart. It appears in cursors, so it is never personal.
+    /// `key` is unique in the list. It appears in cursors, so it is never personal.
     pub(crate) fn add<T>(
         &mut self,
         list: List,

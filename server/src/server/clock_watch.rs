@@ -1,5 +1,5 @@
-//! Warns in the log if the cluster clock and the system clocks are far apart, and before something ends. It also tells
-//! the ledger while its clock lags.
+//! Warns in the log if the cluster clock and the system clocks are far apart, and before something ends. It also notes
+//! in the ledger while the cluster clock lags.
 
 use std::sync::Arc;
 use std::time::Duration;
