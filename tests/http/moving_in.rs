@@ -197,7 +197,7 @@ async fn suspicious_cells_are_named() {
         ("Key", "A,pro,TO BE SENT", "spaces and no digit"),
         ("Purchase date", "A,pro,1/15/99", "start in the future"),
         ("Ends", "A,pro,n/a", "never end: row 2."),
-        ("Ends", "A,pro,0", "recalculate the workbook: row 2."),
+        ("Ends", "A,pro,0", "whose end is 0 never end: row 2."),
         ("Maintenance until", "A,pro,", "get all updates"),
         ("Seats", "A,pro,1", "never end: row 2."),
     ] {

@@ -108,6 +108,7 @@ fn the_random_commands_fill_every_table() {
         key_hint: "NEW99".into(),
         old: OldKey::WorksUntil(until),
     };
+    let since = Some(business.ledger.at());
     business.apply(vec![
         (
             None,
@@ -119,6 +120,7 @@ fn the_random_commands_fill_every_table() {
         (None, Command::ReplaceKey(replace)),
         (None, Command::WriteDocuments(Box::new(write))),
         (None, Command::Erase(Box::default())),
+        (None, Command::NoteClockLag { since }),
     ]);
     business.acquire_as_system_user();
     tables.extend(business.ledger.rows().map(|row| row.key().table()));
