@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Iterable, Iterator
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -29,6 +30,9 @@ LISTS = (
     "retention",
     "branding",
 )
+
+# A sign-up mail is deleted after this time. Other mails outlast the 7 days that a cluster's clock follows after a stop.
+SIGN_UP_KEPT = timedelta(days=1)
 
 # A mail is shown with the present wording, which adds this paragraph to key mails.
 ACTIVATION_TEXT = "Enter this key in CODITECT.\n\n"
@@ -157,8 +161,31 @@ def settings(api: Client) -> None:
 
 
 def changed(api: Client, expected: Json) -> Iterator[str]:
-    yield from differences(expected["lists"], lists(api, expected["lists"]))
+    found = lists(api, expected["lists"])
+    yield from differences(without_ended_mails(expected["lists"], found, cluster_time(api)), found)
     yield from differences(as_stored(expected["audit"]), as_stored(audit(api)), "audit")
+
+
+def cluster_time(api: Client) -> datetime:
+    return _time(api.must("GET", "/cluster")["at"])
+
+
+def _time(text: str) -> datetime:
+    return datetime.fromisoformat(text.replace("Z", "+00:00"))
+
+
+def without_ended_mails(expected: Json, found: Json, now: datetime) -> Json:
+    """The lists without the sign-up mails that the node has rightly deleted since the sample was made."""
+    listed = {mail["id"] for mail in found.get("mails", [])}
+
+    def has_ended(mail: Json) -> bool:
+        return (
+            mail["kind"] == "sign_up" and mail["id"] not in listed and now >= _time(mail["created_at"]) + SIGN_UP_KEPT
+        )
+
+    if "mails" not in expected:
+        return expected
+    return {**expected, "mails": [mail for mail in expected["mails"] if not has_ended(mail)]}
 
 
 def as_stored(records: list[Json]) -> list[Json]:

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from usher_kit import Client, Json, Node, until
 
-from .store import NO_STRIPE, OWNER, PASSWORD, changed
+from .store import NO_STRIPE, OWNER, PASSWORD, changed, cluster_time
 
 
 @pytest.mark.parametrize("sample", sorted(Path(__file__).parent.glob("*.tgz")), ids=lambda path: path.stem)
@@ -32,7 +32,7 @@ def confirm_clock(api: Client) -> bool:
     """
     now = datetime.now(timezone.utc)
     api.call("POST", "/cluster/clock/confirm", {"time": now.date().isoformat()})
-    return now - datetime.fromisoformat(api.must("GET", "/cluster")["at"].replace("Z", "+00:00")) < timedelta(minutes=1)
+    return now - cluster_time(api) < timedelta(minutes=1)
 
 
 def use(api: Client, secrets: Json) -> None:
