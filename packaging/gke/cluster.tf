@@ -10,7 +10,7 @@ locals {
 
   pods_principal = join("/", [
     "principal://iam.googleapis.com/projects/${data.google_project.this.number}/locations/global",
-    "workloadIdentityPools/${var.project}.svc.id.goog/subject/ns/${var.name}/sa/${local.service_account}",
+    "workloadIdentityPools/${var.project}.svc.id.goog/subject/ns/${var.name}/sa/${terraform_data.service_account.input}",
   ])
 }
 

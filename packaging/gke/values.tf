@@ -32,6 +32,21 @@ resource "terraform_data" "service" {
   }
 }
 
+# The roles would move during the apply, while the pods keep the old account until they restart.
+resource "terraform_data" "service_account" {
+  input            = local.service_account
+  triggers_replace = [terraform_data.first_service.id]
+
+  lifecycle {
+    ignore_changes = [input]
+
+    postcondition {
+      condition     = self.input == local.service_account
+      error_message = "Another service account takes the bucket and the seal key from the running pods. Set values.serviceAccount.name to ${self.input}, or see Operate in docs/operate/gke.md."
+    }
+  }
+}
+
 locals {
   # The chart's names, which the policies and the pods' principal must follow.
   service         = coalesce(try(var.values.fullnameOverride, ""), "usher")

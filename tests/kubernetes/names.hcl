@@ -43,3 +43,36 @@ run "the_manual_allows_another_namespace" {
     replace = [terraform_data.first_namespace]
   }
 }
+
+run "another_service_account_stops_the_plan" {
+  command = plan
+  variables {
+    values = { serviceAccount = { name = "lic" } }
+  }
+  expect_failures = [terraform_data.service_account]
+}
+
+run "the_same_service_account_can_be_written_out" {
+  command = plan
+  variables {
+    values = { serviceAccount = { name = "usher" } }
+  }
+}
+
+run "the_manual_allows_another_service_account" {
+  variables {
+    values = { serviceAccount = { name = "lic" } }
+  }
+  plan_options {
+    replace = [terraform_data.service_account]
+  }
+  assert {
+    condition     = endswith(google_storage_bucket_iam_member.pods.member, "/sa/lic")
+    error_message = "The role must follow the service account."
+  }
+}
+
+run "a_forgotten_service_account_stops_the_plan" {
+  command         = plan
+  expect_failures = [terraform_data.service_account]
+}
