@@ -90,6 +90,15 @@ spec:
         && ['name', 'instance'].all(key, dyn(object).metadata.?labels[?('app.kubernetes.io/' + key)].orValue('')
         == params.metadata.labels['app.kubernetes.io/' + key])
         && dyn(object).spec.?selector.matchLabels[?'app.kubernetes.io/component'].orValue('') == 'server'
+    - name: oldSealKeys
+      expression: >-
+        request.operation != 'UPDATE' ? [] : dyn(oldObject).spec.?template.spec.containers[?0].?env.orValue([])
+        .filter(e, e.name == 'USHER_SEAL__KEY' && !(e.?value.orValue('') in ['', 'off'])).map(e, e.value)
+    - name: keepsSealKey
+      expression: >-
+        dyn(object).spec.template.spec.containers.exists(c, c.?env.orValue([]).exists(e, e.name == 'USHER_SEAL__KEY')
+        && (!('file:/run/usher/seal/key' in variables.oldSealKeys)
+        || c.?volumeMounts.orValue([]).exists(m, m.mountPath.startsWith('/run/usher/seal'))))
   validations:
     - expression: "!(variables.restartsReadyPod && variables.hasNoSpare && !variables.isForced)"
       message: only two pods are ready, so the rollout waits for the third. If the change repairs that pod, delete it
@@ -104,6 +113,12 @@ spec:
       message: >-
         another name starts an empty cluster with new volumes; keep the name usher.
         To move to another name, make a backup, remove the installation, and restore the backup under that name
+    - expression: >-
+        size(variables.oldSealKeys) == 0 || variables.keepsSealKey
+        || dyn(object).metadata.?annotations[?'usher/rollout'].orValue('') == 'forced'
+      message: >-
+        this change removes the seal key, which the volumes still need. To stop sealing or use another kind of key,
+        first apply both the old key and seal.decrypt or the new key. If the volumes are not encrypted, use rollout=forced
     # Also to 0: the first rule would hold those deletions, because they look like a rollout.
     - expression: "!(variables.scalesDown && variables.replicas < 3 && variables.hasNoSpare)"
       message: only two pods are ready, so none can be removed. To stop all pods, delete the StatefulSet; its volumes stay

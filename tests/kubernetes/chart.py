@@ -59,8 +59,13 @@ def variables(container: Object, metadata: Object) -> dict[str, str]:
         if source := variable.get("valueFrom"):
             found[variable["name"]] = metadata[source["fieldRef"]["fieldPath"].removeprefix("metadata.")]
         else:
-            found[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda name: found[name[1]], variable["value"])
+            found[variable["name"]] = expanded(variable["value"], found)
     return found
+
+
+def expanded(text: str, known: dict[str, str]) -> str:
+    """As Kubernetes does it: `$$` is `$`, and a reference to an unknown variable stays as it is."""
+    return re.sub(r"\$\$|\$\(([^)]*)\)", lambda part: "$" if part[0] == "$$" else known.get(part[1], part[0]), text)
 
 
 def open_egress_ports(objects: dict[str, Object]) -> set[int]:

@@ -7,8 +7,10 @@ import time
 
 import pytest
 from chart import CHART, Failed
+from simulated import PODS
 
 DIGEST, OTHER_DIGEST = ("sha256:" + digit * 64 for digit in "01")
+KMS_KEY = "projects/p/locations/l/keyRings/r/cryptoKeys/k"
 STOP = "scale statefulset usher --replicas=0"
 DELETE = "delete statefulset usher"
 
@@ -21,6 +23,10 @@ def cluster(cluster):
 
 def refused_as_reduction():
     return pytest.raises(Failed, match="replicas cannot be reduced")
+
+
+def refused_as_dropped_key():
+    return pytest.raises(Failed, match="removes the seal key")
 
 
 def install_earlier(cluster, earlier, **values):
@@ -160,17 +166,34 @@ def test_a_kept_tag_without_a_version_gets_a_warning(cluster, earlier):
     assert "the same as with chart 0.3.0" in cluster.helm(f"upgrade usher {CHART} --reuse-values")
 
 
-def test_the_seal_key_is_not_dropped(cluster):
-    cluster.upgrade(seal={"secret": "seal1"})
-    for seal in ({}, {"decrypt": True}):
-        with pytest.raises(Failed, match="would start sealed"):
-            cluster.upgrade(seal=seal)
-    cluster.upgrade(seal={"secret": "seal1", "decrypt": True})
+@pytest.mark.parametrize("way", ["upgrade", "sync"])
+def test_the_seal_key_is_not_dropped(cluster, way):
+    change = getattr(cluster, way)
+    # Otherwise the check of the majority could refuse a change during the rollout of the one before.
+    cluster.down = PODS
+    change(seal={"secret": "seal1"})
+    for seal in ({}, {"decrypt": True}, {"kmsKey": KMS_KEY}):
+        with refused_as_dropped_key():
+            change(seal=seal)
+    change(seal={"secret": "seal1", "decrypt": True})
+    change()
+    change(seal={"secret": "seal1"})
+    change(seal={"secret": "seal1", "kmsKey": KMS_KEY})
+    change(seal={"kmsKey": KMS_KEY})
+    with refused_as_dropped_key():
+        change()
+    change(rollout="forced")
+
+
+def test_a_rollback_does_not_drop_the_seal_key(cluster):
+    cluster.values["admissionPolicy"] = True
     cluster.upgrade()
-    cluster.upgrade(seal={"kmsKey": "projects/p/locations/l/keyRings/r/cryptoKeys/k"})
-    with pytest.raises(Failed, match="would start sealed"):
-        cluster.upgrade()
-    cluster.upgrade(rollout="forced")
+    cluster.wait_for()
+    cluster.upgrade(seal={"secret": "seal1"})
+    with refused_as_dropped_key():
+        cluster.helm("rollback usher 1")
+    for command in ("rollout restart statefulset/usher", "scale statefulset usher --replicas=4"):
+        cluster.kubectl(command)
 
 
 def test_other_volumes_are_refused_before_any_change(cluster):

@@ -163,6 +163,31 @@ def test_zero_and_large_numbers_are_passed_on(everything: Object) -> None:
     assert settings(everything)["USHER_RAFT__SNAPSHOT_ENTRIES"] == "1000000"
 
 
+@pytest.mark.parametrize("text", ["a$$b", "$", "$$$", "a$b$", "$(", "$(a$$b)", "$(UNKNOWN)", "$$(UNKNOWN)", "${a}"])
+def test_a_dollar_sign_reaches_the_server(text: str) -> None:
+    folder = f"s3://bucket/{text}"
+    backup = {"destination": folder, "recoveryKey": "usher-recovery-public-x"}
+    restore = {"from": folder, "now": "2027-03-01T14:30Z"}
+    found = settings(render({"settings": {"webhooks": {"proxy": text}}, "backup": backup, "restore": restore}))
+    assert found["USHER_WEBHOOKS__PROXY"] == text
+    assert found["USHER_BACKUP__DESTINATION"] == found["USHER_RESTORE__FROM"] == folder
+
+
+def test_a_setting_can_refer_to_a_variable() -> None:
+    """Also to a key of backup.credentialsSecret, which keeps a password out of the values."""
+    objects = render({"settings": {"webhooks": {"proxy": "http://$(POD_NAME):$(proxy.pass-word)@$(POD_NAMESPACE)"}}})
+    container = objects["StatefulSet/usher"]["spec"]["template"]["spec"]["containers"][0]
+    container["env"].insert(0, {"name": "proxy.pass-word", "value": "secret"})
+    assert settings(objects)["USHER_WEBHOOKS__PROXY"] == "http://usher-0:secret@usher"
+
+
+def test_a_variable_that_is_set_once_is_accepted_from_anywhere() -> None:
+    own = {"log": {"format": None}, "UPGRADE": {"Finish": "manual"}}
+    extra = {"USHER_LOG__FORMAT": "text", "USHER_API__TRUSTED_PROXIES": "10.0.0.0/8"}
+    found = settings(render({"settings": own, "extraEnv": [{"name": name, "value": extra[name]} for name in extra]}))
+    assert (extra | {"USHER_UPGRADE__FINISH": "manual"}).items() <= found.items()
+
+
 def test_the_old_seal_key_stays_mounted_while_another_is_set(everything: Object) -> None:
     for objects, key in (
         (render({"seal": {"secret": "usher-seal"}}), "file:/run/usher/seal/key"),
@@ -210,6 +235,12 @@ def test_the_package_contains_the_alerts_and_the_dashboard(everything: Object) -
         ("recover.pod=usher-0", "or neither"),
         ("recover.pod=usher-3,recover.epoch=1", "a pod of this release"),
         ("settings.node.data_dir=/tmp", "is set by the chart"),
+        ("settings.NODE.DATA_DIR=/tmp", "USHER_NODE__DATA_DIR is set twice"),
+        ("settings.log.Format=text", "USHER_LOG__FORMAT is set twice"),
+        ("extraEnv[0].name=USHER_LOG__FORMAT", "USHER_LOG__FORMAT is set twice"),
+        ("extraEnv[0].name=USHER_API__LISTEN", "USHER_API__LISTEN is set twice"),
+        ("extraEnv[0].name=POD_NAME", "POD_NAME is set twice"),
+        ("extraEnv[0].name=AWS_REGION,extraEnv[1].name=AWS_REGION", "AWS_REGION is set twice"),
         ("fullnameOverride=" + "a" * 53, "at most 52"),
         ("tls.names={*.example.com}", "wildcard"),
         ("image.tag=0.1.0", "needs release 0.2.0 or later"),

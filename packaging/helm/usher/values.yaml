@@ -108,7 +108,7 @@ recover:
   # One more than the current epoch, which is 0 before the first recovery or restore.
   epoch: 0
 
-# Other settings of the server by section, as `usher config init` lists them.
+# Other settings of the server by section, as `usher config init` lists them. Kubernetes replaces $(POD_NAME) in them.
 settings:
   log:
     format: json
@@ -208,6 +208,7 @@ podLabels: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+# Variables that neither the chart nor `settings` sets.
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []

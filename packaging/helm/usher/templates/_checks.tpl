@@ -1,6 +1,5 @@
 {{/* Refuses values that contradict each other or the installed release. values.schema.json checks each one alone. */}}
 {{- define "usher.checks" -}}
-{{- include "usher.checkBlanks" . }}
 {{- $name := include "usher.name" . }}
 {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,50}[a-z0-9])?$" $name) }}
   {{- fail (printf "%s must begin with a letter and have at most 52 letters, digits or dashes; set fullnameOverride" $name) }}
@@ -41,9 +40,18 @@
 
 {{/* Helm removes a blank value together with its default. List only values that every released chart has: --reuse-values adds none. */}}
 {{- define "usher.checkBlanks" -}}
-{{- $needed := list "replicas" "drainSeconds" "clusterDomain" "bootstrap.secret" "storage.size" "service.port" }}
-{{- if or .Values.backup.destination .Values.backup.claim }}
+{{- $needed := list "image" "bootstrap" "signing" "seal" "tls" "storage" "backup" "restore" "recover" "service" }}
+{{- $needed = concat $needed (list "ingress" "gateway" "networkPolicy" "monitoring" "spread" "serviceAccount") }}
+{{- $needed = concat $needed (list "image.repository" "replicas" "drainSeconds" "bootstrap.secret" "bootstrap.rootSecret") }}
+{{- $needed = concat $needed (list "signing.secret" "storage.size" "service.type" "service.port" "monitoring.prometheus" "clusterDomain") }}
+{{- if or (.Values.backup).destination (.Values.backup).claim }}
   {{- $needed = concat $needed (list "backup.intervalSeconds" "backup.keepLast" "backup.keepDays") }}
+{{- end }}
+{{- if (.Values.restore).now }}
+  {{- $needed = append $needed "restore.secret" }}
+{{- end }}
+{{- if kindIs "map" (.Values.podSecurityContext).seccompProfile }}
+  {{- $needed = append $needed "podSecurityContext.seccompProfile.type" }}
 {{- end }}
 {{- range $path := $needed }}
   {{- $value := $.Values.AsMap }}
@@ -53,5 +61,16 @@
   {{- if has (toString $value) (list "" "<nil>") }}
     {{- fail (printf "%s is blank; give it a value, or remove its line to get the default" $path) }}
   {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a container's variables. Kubernetes refuses a repeated name or keeps the last, depending on how it is applied. */}}
+{{- define "usher.checkVariables" -}}
+{{- $names := list }}
+{{- range . }}
+  {{- if has .name $names }}
+    {{- fail (printf "the variable %s is set twice. Remove it from extraEnv or settings, and use the value that values.yaml has for it. Write the keys of settings in lower case" .name) }}
+  {{- end }}
+  {{- $names = append $names .name }}
 {{- end }}
 {{- end }}

@@ -34,7 +34,7 @@
 {{- end }}
 {{- end }}
 
-{{/* Refuses pods without the seal key of the installed ones. Takes the context and the new pod's spec. */}}
+{{/* Refuses pods without the seal key of the installed ones. Takes the context and the new pod's spec. The policy has the same rule. */}}
 {{- define "usher.checkSeal" -}}
 {{- $container := first (last .).containers }}
 {{- with first . }}
@@ -55,7 +55,7 @@
 {{- end }}
 {{- if and (ne $installed "off") (not (and $hasSetting $hasFile)) (ne (toString .Values.rollout) "forced") }}
   {{- $advice := "Keep seal.secret or seal.kmsKey. To stop sealing or use another kind of key, first upgrade with both the old key and seal.decrypt or the new key. If the volumes are not encrypted, use rollout=forced" }}
-  {{- fail (printf "the pods would start sealed, because this change removes their seal key %s. %s" $installed $advice) }}
+  {{- fail (printf "this change removes the seal key %s, which the volumes still need. %s" $installed $advice) }}
 {{- end }}
 {{- end }}
 {{- end }}

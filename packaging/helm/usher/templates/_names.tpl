@@ -41,7 +41,7 @@ labels:
 {{- end }}
 
 {{- define "usher.host" -}}
-{{ (urlParse .Values.url).hostname }}
+{{ (urlParse (.Values.url | default "")).hostname }}
 {{- end }}
 
 {{- define "usher.path" -}}
@@ -49,13 +49,13 @@ labels:
 {{- end }}
 
 {{- define "usher.tlsSecret" -}}
-{{ if .Values.tls.issuerRef }}{{ include "usher.name" . }}-api-tls{{ else }}{{ .Values.tls.secret }}{{ end }}
+{{ if .Values.tls.issuerRef }}{{ include "usher.name" . }}-api-tls{{ else }}{{ .Values.tls.secret | default "" }}{{ end }}
 {{- end }}
 
 {{/* The names in the API's certificate, separated by commas. */}}
 {{- define "usher.tlsNames" -}}
 {{- $name := include "usher.name" . }}
-{{- $names := prepend .Values.tls.names (include "usher.host" .) }}
+{{- $names := prepend (.Values.tls.names | default list) (include "usher.host" .) }}
 {{- if .Values.tls.internalNames }}
   {{- $hosts := list $name }}
   {{- range until (int .Values.replicas) }}

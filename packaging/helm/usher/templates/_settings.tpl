@@ -88,9 +88,14 @@ recover:
 {{- if toString $value }}
 - name: USHER_{{ upper $section }}__{{ upper $key }}
   {{- /* Helm reads numbers as floats, and would print 1e+06. */}}
-  value: {{ ternary $value (int64 $value) (kindIs "string" $value) | quote }}
+  value: {{ ternary $value (int64 $value) (kindIs "string" $value) | toString | include "usher.escaped" | quote }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* Kubernetes reads $$ in a variable as $. Only $(NAME) is left to it, and stays as it is if the pod has no such variable. */}}
+{{- define "usher.escaped" -}}
+{{ regexReplaceAll `\$(\$\([\w.-]+\))` (replace "$" "$$" .) "${1}" }}
 {{- end }}

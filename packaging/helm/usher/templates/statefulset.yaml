@@ -1,6 +1,6 @@
 {{- include "usher.checks" . }}
 {{- $name := include "usher.name" . }}
-{{- $labels := merge (include "usher.selector" . | fromYaml) (include "usher.zoneLabel" . | fromYaml) .Values.podLabels }}
+{{- $labels := merge (include "usher.selector" . | fromYaml) (include "usher.zoneLabel" . | fromYaml) (.Values.podLabels | default dict) }}
 {{- $server := include "usher.server" . }}
 {{- $annotations := .Values.podAnnotations | default dict }}
 {{- /* A digest replaces the tag, which the next upgrade must compare. */}}
@@ -8,6 +8,7 @@
   {{- $annotations = merge (dict "usher/version" (include "usher.imageVersion" .)) $annotations }}
 {{- end }}
 {{- $checksum := list $labels $annotations (fromYaml $server) | toJson | sha256sum | trunc 16 }}
+{{- include "usher.checkVariables" (first (fromYaml $server).spec.containers).env }}
 {{- include "usher.checkSeal" (list . (fromYaml $server).spec) }}
 {{- if include "usher.isGuarded" . }}
   {{- include "usher.checkRollout" (list . $checksum (fromYaml $server).spec) }}

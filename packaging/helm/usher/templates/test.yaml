@@ -1,3 +1,5 @@
+{{- /* Helm renders the templates in reverse order of their names, so this check comes before any use of a value. */}}
+{{- include "usher.checkBlanks" . -}}
 # Passes if every pod is found by its name and is ready: a member that hears a majority and can sign.
 apiVersion: v1
 kind: Pod

@@ -1,0 +1,105 @@
+"""Helm removes a blank value together with its default. The result is the default, "off", or a refusal."""
+
+from __future__ import annotations
+
+import copy
+import functools
+import json
+import re
+from collections.abc import Iterator
+
+import pytest
+import yaml
+from chart import CHART, Failed, Object, run
+
+DEFAULTS = yaml.safe_load((CHART / "values.yaml").read_text())
+# Turns on the parts whose values have no effect otherwise.
+IN_USE = {
+    "url": "https://license.example.com",
+    "backup": {"claim": "backups", "recoveryKey": "usher-recovery-public-x"},
+    "restore": {"now": "2027-03-01T14:30Z"},
+    "ingress": {"enabled": True},
+    "gateway": {"parentRefs": [{"name": "public"}]},
+    "monitoring": {"prometheus": "operator"},
+}
+# As in docs/operate/kubernetes.md. A switch is false, and a list is empty.
+OFF = {
+    "bootstrap.root": "public",
+    "gateway.caConfigMap": "",
+    "spread.zones": "preferred",
+    "spread.machines": "preferred",
+}
+LEFT_OUT = ("image.pullPolicy", "podSecurityContext", "resources", "settings")
+# Chart 0.3.0 renders these, but Kubernetes or the server refuses the result, or it turns on what is off by default.
+NEEDED = [
+    "backup.intervalSeconds",
+    "backup.keepDays",
+    "backup.keepLast",
+    "bootstrap.rootSecret",
+    "bootstrap.secret",
+    "clusterDomain",
+    "drainSeconds",
+    "image.repository",
+    "monitoring.prometheus",
+    "podSecurityContext.seccompProfile.type",
+    "replicas",
+    "restore.secret",
+    "service.port",
+    "service.type",
+    "signing.secret",
+    "storage.size",
+]
+ABSENT = object()
+
+
+def paths(values: Object = DEFAULTS, prefix: str = "") -> Iterator[tuple[str, object]]:
+    for key, value in values.items():
+        yield prefix + key, value
+        if isinstance(value, dict):
+            yield from paths(value, f"{prefix}{key}.")
+
+
+def with_value(base: Object, path: str, value: object) -> Object:
+    values = section = copy.deepcopy(base)
+    *parents, key = path.split(".")
+    if value is ABSENT and path not in dict(paths(base)):
+        return values
+    for parent in parents:
+        section = section.setdefault(parent, {})
+    section[key] = value
+    if value is ABSENT:
+        del section[key]
+    return values
+
+
+@functools.cache
+def output(values: str) -> str:
+    try:
+        return run("helm", "template", "usher", CHART, "-f", "-", stdin=values)
+    except Failed as refusal:
+        return str(refusal)
+
+
+def outcome(base: Object, path: str, value: object) -> str:
+    """The manifests or the refusal."""
+    return output(json.dumps(with_value(base, path, value)))
+
+
+@pytest.mark.parametrize("base", [{}, IN_USE], ids=["defaults", "in-use"])
+@pytest.mark.parametrize("path", dict(paths()))
+def test_a_blank_value_is_the_default_or_off_or_refused(base: Object, path: str) -> None:
+    blank, default = outcome(base, path, None), outcome(base, path, ABSENT)
+    if blank == default or f": {path} is blank;" in blank:
+        return
+    if path.startswith(LEFT_OUT):
+        added = set(blank.splitlines()) - set(default.splitlines())
+        assert [line for line in added if not re.fullmatch(r" *(usher/checksum: .*|(\w+:)? ?(null|{})?)", line)] == []
+    else:
+        kind = type(dict(paths())[path])
+        assert path in OFF or kind in (bool, list), blank[:300]
+        assert blank == outcome(base, path, OFF.get(path, kind()))
+
+
+@pytest.mark.parametrize("path", NEEDED)
+def test_a_blank_value_that_is_needed_is_refused(path: str) -> None:
+    assert f": {path} is blank;" in outcome(IN_USE, path, None)[:300]
