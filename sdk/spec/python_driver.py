@@ -130,6 +130,7 @@ class Driver:
             "warnings": seat.warnings,
             **{name: getattr(seat, name) for name in ("activation", "trial", "days_left", "overdue", "renewal_url")},
             "updates_until": timestamp(seat.updates_until),
+            "clock_set_back": seat.clock_set_back,
             "offline_until": timestamp(seat.offline_until),
         }
 

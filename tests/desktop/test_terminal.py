@@ -137,3 +137,9 @@ def test_a_buyer_always_has_a_next_step(language, vendor, tmp_path):
             far.type("file")
             assert "This file cannot be read" in far.type(tmp_path / "no-such-file")
             assert "Licensed to Ada Lovelace" in far.type(vendor.answer(key, far.type("file")))
+
+
+def test_the_python_sample_shows_a_warning_once(vendor, tmp_path):
+    (tmp_path / "state").touch()
+    with Terminal(python(vendor, tmp_path), vendor.computer(STATE_DIR=str(tmp_path / "state"))) as studio:
+        assert studio.shown.count("The activation cannot be saved") == 1

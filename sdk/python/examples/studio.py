@@ -1,5 +1,6 @@
 """Studio in a terminal: a trial, a key, choosing a computer, checking now, deactivating, and activating by file."""
 
+import logging
 from typing import Any, Dict, Optional
 
 import usher_client
@@ -15,6 +16,9 @@ NEXT = {
     "retry": "Press Enter to try again. If this computer has no network, type file.",
     "contact_support": "Type support for a report, or a license key.",
 }
+
+# Without a handler, Python would print the warnings that this program shows itself.
+logging.getLogger("usher_client").addHandler(logging.NullHandler())
 
 seat: Optional[usher_client.Seat] = None
 key = typed = ""

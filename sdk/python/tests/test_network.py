@@ -558,8 +558,9 @@ def test_a_misbehaving_server_is_abandoned_in_time(
     answer: Callable[[socket.socket], None], seconds: float, says: str
 ) -> None:
     url, listening = _raw_server(answer)
-    with FakeUsher() as server, listening, pytest.raises(ConnectionFailed, match=says):
+    with FakeUsher() as server, listening, pytest.raises(ConnectionFailed, match=says) as failure:
         server.seat(url=url, timeout=seconds, acquire_timeout=0.3).acquire()
+    assert (failure.value.reason == "timeout") == (says == "in time")
 
 
 def _tls_alert(connection: socket.socket) -> None:

@@ -114,6 +114,7 @@ fn state(seat: &Seat) -> Value {
         "days_left": seat.days_left(),
         "overdue": seat.is_overdue(),
         "updates_until": since_1970(seat.updates_until()),
+        "clock_set_back": seat.is_clock_set_back(),
         "offline_until": since_1970(seat.offline_until()),
         "renewal_url": seat.renewal_url(),
         "license": seat.license().map(|license| json!({

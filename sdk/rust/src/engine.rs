@@ -49,9 +49,11 @@ fn unusable(error: &Error) -> String {
 
 impl Engine {
     /// The thread. A panic is a bug of this crate: the seat then ends with its token, and the application goes on.
-    pub(crate) fn run(self, kept: Kept) {
+    pub(crate) fn run(mut self, kept: Kept) {
         let (shared, note) = (self.shared.clone(), self.start.note.clone());
-        let ended = catch_unwind(AssertUnwindSafe(|| self.work(kept)));
+        let ended = catch_unwind(AssertUnwindSafe(move || {
+            self.work(kept).map_err(|error| self.start.advised(error))
+        }));
         let has_panicked = ended.is_err();
         let (ending, failure) = match ended {
             Ok(Ok(ending)) => (
@@ -76,8 +78,9 @@ impl Engine {
     }
 
     /// Returns how the seat has ended, or why the acquire has failed.
-    fn work(mut self, kept: Kept) -> Result<Ending, Error> {
+    fn work(&mut self, kept: Kept) -> Result<Ending, Error> {
         let mut next = Next::Session(kept.into());
+        self.why_not_paid = self.start.deactivation();
         if let Some(paid) = self.start.fallback.take() {
             // Its updates may have been renewed.
             let mut keeper = Keeper::resumed(&paid, &self.start, &self.exchange);
@@ -91,7 +94,10 @@ impl Engine {
             match keeper.start(&self.start, &mut self.exchange, &self.shared) {
                 Ok(()) => next = Next::Permit(keeper.into()),
                 Err(NotStarted { may_acquire: true, .. }) if !self.start.license.key.is_empty() => {}
-                Err(NotStarted { error, .. }) => next = self.resume_spare(&unusable(&error)).ok_or(error)?,
+                Err(NotStarted { error, .. }) => {
+                    let spare = self.resume_spare(&unusable(&error));
+                    next = spare.ok_or_else(|| self.why_not_paid.take().unwrap_or(error))?;
+                }
             }
         }
         loop {
@@ -239,6 +245,8 @@ impl Engine {
     fn hold_permit(&mut self, keeper: Keeper) -> Next {
         if !keeper.is_trial() {
             self.keep_key();
+        } else if let Some(why) = self.why_not_paid.take() {
+            warning!("The trial is used instead of the license. {}", why.user_message());
         }
         self.is_moving = keeper.run(&mut self.exchange, &self.shared) == Held::UntilFloating;
         if !self.is_moving {

@@ -81,12 +81,12 @@ impl Settings {
             .map(|_| settings.roots().map(kids))
             .transpose()?;
         (settings.env, settings.key_file) = file.variables(&settings.env);
-        if settings.key_option().is_some() {
-            settings.key_file = None;
-        }
         (settings.options.product, settings.options.root) = (Some(file.product), Some(file.root));
         if Given::option("trial_key", options.trial_key.as_deref()).is_none() {
             settings.options.trial_key = file.trial_key;
+        }
+        if settings.key_option().is_some() {
+            settings.key_file = None;
         }
         (settings.prefix, settings.ca) = (file.prefix, file.ca);
         match given {
@@ -115,9 +115,26 @@ impl Settings {
         self.license_with(Ok(None))
     }
 
-    /// The key among the options.
+    /// The key among the options. The trial's key counts as none, so that it never hides a license.
     pub(crate) fn key_option(&self) -> Option<Given> {
+        let normal = |text: &str| pasted::license_key(text).ok();
+        let trial = self.options.trial_key.as_deref().and_then(normal);
+        let trial = trial.filter(|_| !self.options.is_for_all_accounts);
         Given::option("license_key", self.options.license_key.as_deref().map(String::as_str))
+            .filter(|given| trial.is_none() || normal(&given.text) != trial)
+    }
+
+    /// The variables that name this machine or instance, as in "A and B". A plan can refuse them.
+    pub(crate) fn naming_variables(&self) -> Option<String> {
+        let options = [
+            (&self.options.hardware_id, variables::FINGERPRINT),
+            (&self.options.instance, variables::INSTANCE),
+        ];
+        options
+            .into_iter()
+            .filter(|(option, _)| Given::option("", option.as_deref()).is_none())
+            .filter_map(|(_, names)| Some(self.env.find(names)?.source))
+            .reduce(|first, second| format!("{first} and {second}"))
     }
 
     fn license_with(&self, kept: Result<Option<KeptKey>, Error>) -> Result<(License, KeySource), Error> {
@@ -320,6 +337,7 @@ impl Settings {
         Machine::identify(
             license,
             self.options.hardware_id.as_deref(),
+            self.options.part_ids.as_ref(),
             &self.env,
             self.state_dir().as_deref(),
         )

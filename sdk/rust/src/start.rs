@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::digest::{chance, hex, random};
 use crate::engine::Engine;
-use crate::error::Error;
+use crate::error::{Error, ErrorKind};
 use crate::exchange::Exchange;
 use crate::files::{KeptKey, LoanFiles, PermitFiles, SeatLoans, Store, StoredPermit, own_slot};
 use crate::identity::Identity;
@@ -24,6 +24,8 @@ pub(crate) const SPARE_AFTER_SECONDS: f64 = 3.0;
 
 const NO_STATE_DIR: &str = "This account has no home folder, so nothing is saved: a start without a network will not \
                             work. Set USHER_STATE_DIR to a directory that it can write to.";
+
+const ENTER_THERE: &str = "To use an earlier version, enter the license key in that version.";
 
 /// What a start needs besides the session protocol.
 pub(crate) struct Start {
@@ -43,6 +45,8 @@ pub(crate) struct Start {
     pub(crate) is_for_all_accounts: bool,
     /// Why an earlier activation of this computer is not used, and where the key is from.
     pub(crate) note: Option<String>,
+    /// The variables that name this machine or instance.
+    pub(crate) naming_variables: Option<String>,
     /// Why a stored token or loan is not used, if it does not cover this build.
     pub(crate) uncovered: Option<Error>,
     /// Where to keep the key after the start.
@@ -60,6 +64,36 @@ impl Start {
     /// Whether an option or a variable names the key. Its refusal then fails the start.
     pub(crate) fn is_explicit(&self) -> bool {
         self.source == KeySource::Given && self.system_file.is_none()
+    }
+
+    /// Adds what the server cannot know to the error of this start.
+    pub(crate) fn advised(&self, error: Error) -> Error {
+        if error.kind() == ErrorKind::UpdatesEnded && self.is_just_entered {
+            let [message, words] = [error.message(), &error.user_message()].map(|text| format!("{text} {ENTER_THERE}"));
+            let action = error.action();
+            return error.with_message(message).for_user(words, action);
+        }
+        match &self.naming_variables {
+            Some(names) if error.code() == "FINGERPRINT_NOT_ALLOWED" => {
+                let message = format!("{} Try again without {names}.", error.message());
+                error.with_message(message)
+            }
+            _ => error,
+        }
+    }
+
+    /// The error for a trial on a computer that a person has deactivated.
+    pub(crate) fn deactivation(&self) -> Option<Error> {
+        let is_only_trial = self.source == KeySource::Trial && self.fallback.is_none();
+        (is_only_trial && self.files.as_ref()?.was_deactivated()).then(|| {
+            let remedy = "Enter the license key to activate this computer again.";
+            Error::new(
+                ErrorKind::ActivationEnded,
+                "ACTIVATION_ENDED",
+                "This computer was deactivated.",
+                remedy,
+            )
+        })
     }
 }
 
@@ -126,6 +160,7 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
         has_mistyped_key: identity.has_mistyped_key(),
         is_for_all_accounts,
         note,
+        naming_variables: settings.naming_variables(),
         uncovered: uncovered.as_ref().and_then(cover),
         kept_key: if keeps_key { settings.kept_key()? } else { None },
         key_files: settings.kept_key().ok().flatten(),

@@ -187,6 +187,14 @@ impl Seat {
         end.is_finite().then(|| moment(end))
     }
 
+    /// Whether this machine's clock shows an earlier time than it has shown since the server last answered.
+    pub fn is_clock_set_back(&self) -> bool {
+        let standing = self.standing();
+        let of_permit = standing.permit.as_ref().map(|held| &held.mark);
+        let mark = of_permit.or(standing.token.as_ref().map(|token| &token.mark));
+        mark.zip(self.now()).is_some_and(|(mark, now)| mark.is_set_back(&now))
+    }
+
     fn seconds_left(&self) -> Option<u64> {
         self.read(|terms| {
             let reached = crate::allowance::whole(terms.mark.reached_by(&self.now()?));

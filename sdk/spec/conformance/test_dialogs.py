@@ -133,6 +133,15 @@ def test_an_activation_that_cannot_be_saved_is_a_warning(sdk: Sdk, machine: Mach
     assert any("without a network" in warning for warning in machine.run(sdk).acquire().seat["warnings"])
 
 
+def test_a_folder_that_cannot_be_created_is_named_with_that_cause(
+    sdk: Sdk, machine: Machine, activating: FakeUsher
+) -> None:
+    # Permissions would not stop root. This stops the creation of the folder, and a write then finds none.
+    (machine.folder / "state").symlink_to("nowhere")
+    warnings = machine.run(sdk).acquire().seat["warnings"]
+    assert warnings and all("File exists" in warning for warning in warnings), warnings
+
+
 def test_two_versions_each_use_the_permit_that_covers_them(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
     old = vendor.sell_activations(machine, updates_until="2026-06-30")
     new = vendor.sell_activations(machine)

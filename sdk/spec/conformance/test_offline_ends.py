@@ -23,6 +23,7 @@ def test_after_a_corrected_clock_offline_until_is_the_end_that_is_enforced(
             program = machine.run_offline(sdk).acquire()
             assert program.state() == "grace"
             assert program.seat["offline_until"] == pytest.approx(right + hours * HOUR, abs=2)
+            assert program.seat["clock_set_back"] == (wall == right)
             machine.crash()
 
 

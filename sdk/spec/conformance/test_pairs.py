@@ -6,7 +6,7 @@ import pytest
 from usher_client.testing import FakeUsher
 
 from .conftest import Serve
-from .machine import DAY, HOUR, Machine, bodies
+from .machine import DAY, HARDWARE, HOUR, Machine, bodies
 from .program import ONE_ROUND, Sdk
 from .vendor import Vendor
 
@@ -139,3 +139,15 @@ def test_both_use_the_login_of_one(first: Sdk, second: Sdk, machine: Machine, se
         server.requests.clear()
         user.acquire()
         assert ["jwt_token" in body for body in bodies(server, "acquire")] == [False, True]
+
+
+def test_the_hardware_of_a_test_is_a_computer_on_a_floating_plan(
+    first: Sdk, second: Sdk, machine: Machine, vendor: Vendor
+) -> None:
+    vendor.sell(machine)
+    del machine.options["hardware_id"]
+    machine.hardware = HARDWARE
+    machine.run(first).acquire()
+    machine.run(second, state_dir=machine.folder / "same").acquire()
+    machine.hardware = ("system-2", "board-2", "adapter-2")
+    assert machine.run(second, state_dir=machine.folder / "other").refusal() == "SEAT_LIMIT_REACHED"

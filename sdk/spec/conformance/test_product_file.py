@@ -155,3 +155,23 @@ def test_a_plan_can_refuse_what_variables_name(sdk: Sdk, machine: Machine, vendo
     for variables in ({"USHER_FINGERPRINT": "ouroffice"}, {"KUBERNETES_SERVICE_HOST": "x", "USHER_NODE_UID": "a"}):
         assert machine.run(sdk, variables).refusal() == "FINGERPRINT_NOT_ALLOWED"
     machine.run(sdk).acquire()
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "code"),
+    [
+        ("STUDIO_USHER_FINGERPRINT", "office", "CONFIGURATION"),
+        ("STUDIO_USHER_FINGERPRINT", "ouroffice", "FINGERPRINT_NOT_ALLOWED"),
+        ("STUDIO_USHER_INSTANCE", "a", "FINGERPRINT_NOT_ALLOWED"),
+    ],
+)
+def test_a_refused_variable_is_named_except_in_the_dialog(
+    sdk: Sdk, machine: Machine, server: FakeUsher, name: str, value: str, code: str
+) -> None:
+    embed(machine, server, variable_prefix="STUDIO")
+    server.refuse("FINGERPRINT_NOT_ALLOWED", "acquire")
+    program = machine.run(sdk, {name: value}, license_key=server.license_key)
+    error = program.error("acquire")
+    assert (error["code"], name in error["message"], "USHER_" in error["user_message"]) == (code, True, False)
+    findings = [f"{one['detail']} {one['remedy']}" for one in program.do("doctor")["findings"]]
+    assert any(name in finding and "remove it" in finding.lower() for finding in findings)

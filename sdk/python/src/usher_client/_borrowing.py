@@ -32,7 +32,7 @@ from ._permit import HeldPermit, Permit
 from ._permit_files import PermitFiles
 from ._product_file import read_scope
 from ._root_file import Root, read_roots
-from ._settings import Urls, find_key, read_license, read_servers, read_state_dir, shown
+from ._settings import Urls, find_key, read_license, read_servers, read_state_dir, shown, unless_trial
 from ._system_files import require_administrator, system_directory
 from ._tls import Authorities
 from ._variables import argument
@@ -78,7 +78,7 @@ class Borrowing:
         """Take the same arguments and variables as `seat()`; they must have the same values."""
         check_names(others)
         scope = self._scope = read_scope(product_file, os.environ, product, root, trial_key)
-        env = scope.env
+        env, license_key = scope.env, license_key if all_accounts else unless_trial(license_key, scope)
         with scope.renaming():
             directory = read_state_dir(state_dir, env)
             if keep_key and find_key(license_key, env) is None:

@@ -116,12 +116,16 @@ class Checks:
                 return self._resume(self._choice.fallback)
             except UsherError as error:
                 self._has_key, self.why_not_paid = True, error
+        elif self._has_key and self._keys.entered is None and self._files.was_deactivated():
+            self.why_not_paid = ActivationEnded("This computer was deactivated.")
         try:
             return self._choice.permit is not None and self._resume(self._choice.permit)
         except UsherError as error:
-            if not self.resume_other(unusable(error)):
+            if self.resume_other(unusable(error)):
+                return True
+            if self.why_not_paid is None:
                 raise
-            return True
+            raise self.why_not_paid from error
 
     def _take(self, held: HeldPermit) -> HeldPermit:
         self._held = self._files.adopt(held)
@@ -293,6 +297,8 @@ class Checks:
         except UsherError as error:
             if isinstance(error, ActivationEnded):
                 self._forget_kept_key(last, error._why)
+                if error._why == "deactivated" and not last.permit.claims.trial:
+                    self._files.note_deactivation()
             if isinstance(error, _ENDS):
                 self._files.end(last)
             elif isinstance(error, _STOPS):

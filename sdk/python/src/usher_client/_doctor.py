@@ -47,12 +47,14 @@ from ._settings import (
     check_keys,
     given_key,
     license_of,
+    naming_variables,
     no_key,
     read_day,
     read_keys,
     read_license,
     read_servers,
     read_state_dir,
+    unless_trial,
 )
 from ._store import Store, is_empty, kept_path
 from ._system_files import system_directory
@@ -156,6 +158,7 @@ def diagnose(options: Options, env: Optional[Mapping[str, str]] = None) -> List[
     except UsherError as error:
         return [Finding("product file", FAIL, error.message, error.remedy)]
     options = replace(options, product=scope.product, root=scope.root, trial_key=scope.trial_key)
+    options = replace(options, license_key=unless_trial(options.license_key, scope))
     findings = [
         replace(finding, detail=scope.renamed(finding.detail), remedy=scope.renamed(finding.remedy))
         for finding in (*(Finding("product file", WARN, text) for text in warnings), *_findings(options, scope, found))
@@ -198,6 +201,10 @@ def _findings(options: Options, scope: Scope, found: _Found) -> Iterator[Finding
     yield _check("vendor root", lambda: _root(options, env, found))
     yield _check("fingerprint", lambda: _fingerprint(options, env, found))
     roots, fingerprint = found.roots, found.fingerprint
+    names = naming_variables(options.hardware_id, options.instance, env)
+    if names and fingerprint is not None:
+        detail = f"this machine or instance is named by {names}"
+        yield Finding("variables", OK, detail, "Remove it if the license does not allow that.")
     if found.license.key and roots is not None and fingerprint is not None:
         verifier = Verifier(roots, fingerprint.value, found.license.product, found.parts)
         yield from _stored(options, env, verifier, found)

@@ -270,8 +270,11 @@ class Engine:
         self._store.close()
         self._exchange.close()
         if not self.started.done():
-            if checks.is_of_key and first.permit is not None and not first.permit.claims.trial:
+            is_trial = first.permit is not None and first.permit.claims.trial
+            if checks.is_of_key and not is_trial:
                 self._keys.keep(self._verifier.parts.header)
+            elif is_trial and checks.why_not_paid is not None:
+                log.warning("The trial is used instead of the license. %s", checks.why_not_paid.user_message)
             self.started.set_result(None)
         while not checks.is_floating_now:
             self._announce(checks.settled)

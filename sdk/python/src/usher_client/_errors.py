@@ -138,10 +138,10 @@ class KeyRequired(ConfigurationError):
     default_remedy = "Enter the license key that you received with your purchase."
 
 
-def unreached(message: str) -> ConnectionFailed:
+def unreached(message: str, reason: str = "") -> ConnectionFailed:
     """Return the error for a server that was not reached."""
     error = ConnectionFailed(message)
-    error._is_unreached = True
+    error._is_unreached, error.reason = True, reason
     return error
 
 
@@ -169,6 +169,8 @@ class ConnectionFailed(UsherError):
     default_remedy = "Check the network, the URL and any proxy."
     _python_hint = "`python -m usher_client doctor` finds the cause."
     default_retryable = True
+    reason = ""
+    """It is `timeout` if the server did not answer in time, so that a longer `acquire_timeout` may help."""
 
 
 class ServerUnavailable(ConnectionFailed):

@@ -51,7 +51,7 @@ def chosen(value: str, source: str) -> Fingerprint:
     if not LENGTH_MIN <= len(value) <= LENGTH_MAX:
         raise ConfigurationError(
             f"{source} has {len(value)} characters; a fingerprint has {LENGTH_MIN} to {LENGTH_MAX}. "
-            "Choose a name of this length that no other machine has."
+            "Remove it, or choose a name of this length that no other machine has."
         )
     if any("\ud800" <= character <= "\udfff" for character in value):
         raise ConfigurationError(f"{source} contains bytes that are not text. Choose a name of plain characters.")

@@ -243,7 +243,7 @@ class Transport:
                 remedy=f"If this is the license server's port, use {str(server).replace('https:', 'http:', 1)}.",
             )
         if isinstance(error, socket.timeout):
-            return unreached(f"{target} did not answer in time.")
+            return unreached(f"{target} did not answer in time.", "timeout")
         if isinstance(error, socket.gaierror):
             return unreached(f"The name of {target} cannot be resolved: {error.strerror}.")
         why = str(error) if str(error).isprintable() else repr(str(error))

@@ -19,7 +19,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional
 
-from . import _pasted
+from . import _parts, _pasted
 from ._files import BROKEN, make_directory, read_private, replace_private
 from ._fingerprint import Fingerprint, Grade, chosen, hashed, machine_mark, of_hardware, pod_parts
 from ._hardware import Hardware, is_container
@@ -138,8 +138,16 @@ def identify(
 
 def _named_by_variables(found: Fingerprint, names: Dict[str, str], in_container: Optional[str], root: Path) -> Machine:
     """Variables can name a computer, but cannot join computers: outside a container, the mark has its hardware too."""
-    mark = in_container if is_container(root) else machine_mark({**Hardware.read(root).mark_parts(), **names})
+    mark = in_container if is_container(root) else machine_mark({**_hardware(root).mark_parts(), **names})
     return replace(Machine.named(found, mark), is_from_variables=True)
+
+
+def _hardware(root: Path) -> Hardware:
+    """Return this machine's ids, or those of a test."""
+    if _parts.ids_of_test is None:
+        return Hardware.read(root)
+    systems, disks, macs = (tuple(sorted(ids.split(","))) if ids else () for ids in _parts.ids_of_test)
+    return Hardware(machine_id=next(iter(systems), None), disks=disks, macs=macs)
 
 
 def _measured(license_: License, env: Mapping[str, str], directory: Optional[Path], root: Path) -> Machine:
@@ -147,7 +155,7 @@ def _measured(license_: License, env: Mapping[str, str], directory: Optional[Pat
         parts, grade = pod_parts(env)
         mark = None if grade is Grade.EPHEMERAL else machine_mark(parts)
         return _named_by_variables(hashed(license_.scope, parts, grade), parts, mark, root)
-    hardware = Hardware.read(root)
+    hardware = _hardware(root)
     found = of_hardware(license_.scope, hardware)
     if found.grade is Grade.EPHEMERAL:
         return Machine.named(found)

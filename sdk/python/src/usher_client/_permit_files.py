@@ -95,6 +95,9 @@ class PermitFiles:
     def add(self, permit: Permit, mark: Mark, key: str, code: Optional[str] = None) -> HeldPermit:
         """Store a permit that a key has acquired or imported, and return what its file has then."""
         held = HeldPermit(self._prepare(permit), permit, mark, key_hash(key), prefix(key))
+        if not permit.claims.trial:
+            with contextlib.suppress(OSError, ValueError):
+                erase(self._deactivation())
         with self._locked(held.name):
             stored = self._read(held.name)
             if stored is not None:
@@ -143,7 +146,7 @@ class PermitFiles:
         """Create the directory, and return the name of the permit's files."""
         if self._directory is None:
             return _usual_name(permit)
-        with contextlib.suppress(OSError, ValueError):
+        with self._quietly():
             make_directory(self._directory)
         known = next((held.name for held in self._own() if held.permit.claims.lic == permit.claims.lic), None)
         if known is None and _is_forbidden(self._path(_VALID, _usual_name(permit))):
@@ -192,6 +195,24 @@ class PermitFiles:
                     self._record_end(held.permit, held.permit.claims.act)
                 with self._quietly():
                     self._erase(held.name, _VALID, _STOPPED, _JUMP)
+
+    def note_deactivation(self) -> None:
+        """Record that a person has deactivated this computer. It only explains a later start."""
+        with contextlib.suppress(OSError, ValueError):
+            replace_private(self._deactivation(), "{}")
+
+    def was_deactivated(self) -> bool:
+        """Return whether that has happened since a paid permit was last stored."""
+        with contextlib.suppress(OSError, ValueError):
+            return bool(read_private(self._deactivation()))
+        return False
+
+    def _deactivation(self) -> Path:
+        verifier = self._verifier
+        if verifier.product is None:
+            raise FileNotFoundError("the application names no product")
+        name = StateName("deactivated", verifier.product, min(verifier.roots), verifier.parts.header)
+        return self._path("deactivated", name.stem)
 
     def give_up(self, held: HeldPermit) -> None:
         """Delete a permit, so that it cannot be imported again. Raise `ConfigurationError` if that fails."""

@@ -21,7 +21,7 @@ from ._address import Server
 from ._allowance import Verifier
 from ._arguments import check_arguments
 from ._clock import Reading, SystemClock
-from ._errors import ConfigurationError, KeyRequired, UsherError
+from ._errors import ConfigurationError, FingerprintNotAllowed, KeyRequired, UpdatesEnded, UsherError
 from ._fingerprint import Fingerprint
 from ._keys import Choice, KeptKey, Keys
 from ._loan_files import product_prefix
@@ -37,6 +37,7 @@ from ._trust import Roots
 from ._use import Use, account_name, read_use, system_user
 from ._user_token import UserToken
 from ._variables import (
+    FINGERPRINT_VARIABLES,
     INSTANCE_VARIABLES,
     KEY_VARIABLES,
     PROJECT_VARIABLES,
@@ -51,6 +52,7 @@ from ._variables import (
 from ._version import __version__
 
 FACT_CHARACTERS_MAX = 128
+_ENTER_THERE = "To use an earlier version, enter the license key in that version."
 
 Urls = Union[str, Sequence[str]]
 Day = Union[str, date]
@@ -82,6 +84,7 @@ class Settings:
     is_for_all_accounts: bool
     is_from_variables: bool
     """Whether a variable names the machine or the instance."""
+    naming_variables: str = ""
     warnings: Tuple[str, ...] = ()
 
     @property
@@ -140,11 +143,15 @@ class Settings:
 
     @contextlib.contextmanager
     def explaining(self) -> Iterator[None]:
-        """Add to the error of a start what only the files show."""
+        """Add to the error of a start what the server cannot know."""
         with self.scope.renaming():
             try:
                 yield
             except UsherError as error:
+                if isinstance(error, UpdatesEnded) and self.keys.is_kept and self.keys.is_argument:
+                    error._for_user(f"{error.user_message} {_ENTER_THERE}").message += f" {_ENTER_THERE}"
+                if isinstance(error, FingerprintNotAllowed) and self.naming_variables:
+                    error.message += f" Try again without {self.naming_variables}."
                 why = f"{self.why_not_activated()} {self.keys.note}".strip()
                 if why:
                     error._for_user(f"{why} {error.user_message}").message = f"{why} {error.message}"
@@ -199,6 +206,8 @@ def resolve(arguments: Mapping[str, Any]) -> Settings:
     warnings: List[str] = []
     with log.collecting(warnings):
         scope = read_scope(given["product_file"], os.environ, given["product"], given["root"], given["trial_key"])
+        if not given["all_accounts"]:
+            given["license_key"] = unless_trial(given["license_key"], scope)
         with scope.renaming(), log.collecting(warnings, scope.renamed):
             settings = _read(given, scope)
     keys = settings.keys
@@ -247,7 +256,24 @@ def _read(given: Mapping[str, Any], scope: Scope) -> Settings:
         scope=scope,
         is_for_all_accounts=given["all_accounts"],
         is_from_variables=machine.is_from_variables or has_instance_variable,
+        naming_variables=naming_variables(given["hardware_id"], given["instance"], env),
     )
+
+
+def unless_trial(license_key: Optional[str], scope: Scope) -> Optional[str]:
+    """Return the argument. The trial's key counts as none, so that it never hides a license."""
+    with contextlib.suppress(ConfigurationError):
+        entered, trial = argument("license_key", license_key), argument("trial_key", scope.trial_key)
+        if entered and trial and _normal(entered) == _normal(trial):
+            return None
+    return license_key
+
+
+def naming_variables(hardware_id: Optional[str], instance: Optional[str], env: Mapping[str, str]) -> str:
+    """Return the variables that name this machine or instance, as in "A and B". A plan can refuse them."""
+    options = ((hardware_id, FINGERPRINT_VARIABLES), (instance, INSTANCE_VARIABLES))
+    found = (find(env, names) for option, names in options if not argument("", option))
+    return " and ".join(given.source for given in found if given)
 
 
 def new_instance() -> str:

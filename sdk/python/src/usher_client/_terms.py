@@ -117,6 +117,12 @@ class Terms(ABC):
         return utc(max(allowance.claims.gex - math.ceil(max(used, 0.0)), 0))
 
     @property
+    def clock_set_back(self) -> bool:
+        """Whether this machine's clock shows an earlier time than it has shown since the server last answered."""
+        mark = self._standing.mark
+        return mark is not None and mark.set_back(self._clock.now())
+
+    @property
     def last_contact(self) -> Optional[datetime]:
         """When the server last answered, on this machine's clock; None if it has not answered since `acquire()`."""
         seconds = self._standing.answered_at

@@ -131,6 +131,15 @@ impl Options {
         let any = known.or(license.as_ref()).cloned().unwrap_or_default();
         if let Some(machine) = report.unless_failed("fingerprint", settings.machine(&any)) {
             report.fingerprint(&machine);
+            if let Some(names) = settings.naming_variables() {
+                let detail = format!("this machine or instance is named by {names}");
+                report.add(
+                    "variables",
+                    Verdict::Ok,
+                    detail,
+                    "Remove it if the license does not allow that.",
+                );
+            }
             match permit {
                 Some(stored) => report.permit(stored, released, &settings.clock().now()),
                 None => report.files(settings, &any, &machine),

@@ -86,6 +86,19 @@ impl Hardware {
         system::platform_ids().map_or_else(|| Self::read(Path::new("/")), of_platform)
     }
 
+    /// Replaces the ids by those of a test, if there are any.
+    pub(super) fn or_of_test(self, ids: Option<&PartIds>) -> Self {
+        let Some(ids) = ids else { return self };
+        let [systems, disks, macs] = ids.present.clone();
+        Self {
+            machine_id: systems.into_iter().next(),
+            disks,
+            macs,
+            place: self.place,
+            ..Self::default()
+        }
+    }
+
     /// Adds the disks of a Windows machine whose board has no unique id.
     pub(super) fn with_disks(mut self, descriptors: impl FnOnce() -> Vec<Vec<u8>>) -> Self {
         if (self.firmware_id.as_deref()).is_none_or(|id| id == SHARED_FIRMWARE_ID || is_placeholder(id)) {

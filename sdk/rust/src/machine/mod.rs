@@ -110,6 +110,7 @@ impl Machine {
     pub(crate) fn identify(
         license: &License,
         chosen: Option<&str>,
+        of_test: Option<&PartIds>,
         env: &Variables,
         directory: Option<&Path>,
     ) -> Result<Self, Error> {
@@ -118,7 +119,7 @@ impl Machine {
             chosen,
             env,
             directory,
-            &Hardware::of_this_machine,
+            &|| Hardware::of_this_machine().or_of_test(of_test),
             &system::host_name(),
         )
     }
@@ -187,7 +188,7 @@ impl Machine {
         let (source, count) = (named.source.clone(), value.chars().count());
         if !CHOSEN_CHARS.contains(&count) {
             return Err(Error::configuration(format!(
-                "{source} has {count} characters; choose a value of 8 to 256 characters that no other machine has."
+                "{source} has {count} characters. Remove it, or choose a value of 8 to 256 characters that no other machine has."
             )));
         }
         let fingerprint = Fingerprint {

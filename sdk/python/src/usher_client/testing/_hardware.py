@@ -10,8 +10,9 @@ from .. import _parts
 
 @contextlib.contextmanager
 def hardware(system: Optional[str], board: Optional[str], adapter: Optional[str]) -> Iterator[None]:
-    """Give these ids to the seats that are prepared inside the block. Two equal ids make the same machine.
+    """Give these ids to the seats that are prepared inside the block.
 
+    Two equal ids make the same machine for an activation, and three for a floating seat.
     Several disks or adapters are separated by commas.
     """
     before, _parts.ids_of_test = _parts.ids_of_test, (system, board, adapter)

@@ -1,5 +1,6 @@
 //! The files of permits. Every process of an application reads and writes them, each change under a short lock.
 
+mod deactivated;
 mod shared;
 mod unverified;
 
@@ -177,6 +178,9 @@ impl PermitFiles {
         let file = self.file_for(&held.permit);
         // The lock needs the directory. If it cannot be created, the write says why.
         let _ = private::make_parent(&file.path(VALID));
+        if !held.permit.claims.is_trial {
+            self.forget_deactivation();
+        }
         file.locked(|found| {
             let mut stored = found.unwrap_or_else(|_| StoredPermit::new(file.clone(), held.clone(), license));
             if held.permit.is_newer_than(&stored.held.permit) {

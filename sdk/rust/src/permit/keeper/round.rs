@@ -7,7 +7,7 @@ use super::{ACTIVATION_ENDED, FLOATING, Keeper};
 use crate::clock::Reading;
 use crate::error::Error;
 use crate::exchange::Exchange;
-use crate::files::KeptKey;
+use crate::files::{KeptKey, PermitFiles};
 use crate::net::Transport;
 use crate::permit::calls::{self, Check, NOT_NEWER};
 use crate::permit::{HeldPermit, Stop, reactivation};
@@ -56,6 +56,9 @@ impl Keeper {
             Err(error) if error.is_refusal() && ENDING.contains(&error.code()) => {
                 if error.code() == ACTIVATION_ENDED {
                     self.forget_kept_key(error.end_reason(), exchange, &shared.clock.now());
+                }
+                if error.end_reason() == Some("deactivated") && !self.is_trial() {
+                    self.files.iter().for_each(PermitFiles::note_deactivation);
                 }
                 self.stored
                     .iter()
