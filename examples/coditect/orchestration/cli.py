@@ -61,8 +61,8 @@ def parser() -> argparse.ArgumentParser:
         "--wait",
         type=float,
         metavar="SECONDS",
-        help="with -p: how long to wait for a free seat, or for a license server that cannot be reached; 0 ends after "
-        "the first attempt [default: the time that the server names, or else 60]",
+        help="with -p: how long to wait for a free seat, or for a license server that cannot be reached; 0 tries once, "
+        "and again only if the server is slow [default: the time that the server names, or else 60]",
     )
     commands = made.add_subparsers(dest="command", metavar="COMMAND")
     commands.add_parser("doctor", help="check the license, sync, the model providers and the agents' files")

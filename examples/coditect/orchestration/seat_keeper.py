@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 QUICK_SECONDS = 2.0
 # Enough for a slow link. With the SDK's default, a first start without a network takes 30 s to fail.
 ACQUIRE_SECONDS = 8.0
+# Shorter than any pause, so that the SDK asks each server once, for one second.
+ONE_ROUND_SECONDS = 0.001
 RELEASE_SECONDS = 2.0
 QUIET_SECONDS = 1.0
 
@@ -59,7 +61,7 @@ class SeatKeeper:
     def __init__(
         self, environment: Mapping[str, str], user_token: Callable[[], str] | None = None, *, retries: bool = True
     ) -> None:
-        """Without `retries`, a request ends after `QUICK_SECONDS`, unless the server is only slow."""
+        """Without `retries`, a request asks each server once. Only one that is slow is asked again."""
         self._retries = retries
         self.way_on = "Start CODITECT again to request a new one."
         """What a person can do after the seat is lost."""
@@ -163,7 +165,7 @@ class SeatKeeper:
         seat, error, now = self._seat, self._error, datetime.now(UTC)
         if seat is not None and seat.state.entitled:
             if _is_active(seat):
-                said = seat_words.held(seat.license, now, self._renewal_url)
+                said = seat_words.held(seat.license, now, self._renewal_url, seat.offline_until)
             else:
                 said = seat_words.grace(
                     self.cause, seat.offline_until, now, self._environment, must_stay_open=self.must_stay_open
@@ -271,9 +273,9 @@ class SeatKeeper:
         from usher_client import ConnectionFailed
 
         try:
-            new = self._acquire(min(QUICK_SECONDS, ACQUIRE_SECONDS))
+            new = self._acquire(min(QUICK_SECONDS, ACQUIRE_SECONDS) if self._retries else ONE_ROUND_SECONDS)
         except ConnectionFailed as error:
-            if not self._retries and "did not answer in time" not in error.message:
+            if not self._retries and error.reason != "timeout":
                 raise
             new = self._acquire(ACQUIRE_SECONDS)
         if self.entitled and not _is_active(new):

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import base64
-import json
 import re
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
@@ -51,25 +49,30 @@ def near_end(terms: LicenseInfo | None, now: datetime) -> datetime | None:
     return ends if ends is not None and ends - now < timedelta(days=WARN_DAYS) else None
 
 
-def held(terms: LicenseInfo | None, now: datetime, renewal_url: str | None) -> str:
+def held(terms: LicenseInfo | None, now: datetime, renewal_url: str | None, until: datetime | None = None) -> str:
     """A seat, and the end of the license when it is near."""
     if terms is None:
         return "Licensed."
     said = f"Licensed: {terms.plan_name or terms.plan}."
     ends = near_end(terms, now)
-    return f"{said} {renewal(ends, now, renewal_url)}" if ends else said
+    return f"{said} {renewal(ends, now, renewal_url, until)}" if ends else said
 
 
-def renewal(ends: datetime, now: datetime, renewal_url: str | None) -> str:
-    """The end of a license that still works. The server does not tell a client when the late period ends."""
+def renewal(ends: datetime, now: datetime, renewal_url: str | None, until: datetime | None = None) -> str:
+    """The end of a license that still works.
+
+    The server does not tell a client when the late period ends. But `until`, the end of the grace, is never later.
+    """
+    earliest = f", {moment(until, now)} at the earliest" if until else ""
+    stop = f"will soon stop working{earliest}"
     where = f"at {renewal_url}" if renewal_url else "through the vendor."
-    when = f"ends {moment(ends, now)}" if ends > now else f"ended {moment(ends, now)} and will soon stop working"
+    when = f"ends {moment(ends, now)}" if ends > now else f"ended {moment(ends, now)} and {stop}"
     return f"The license {when}. Renew it {where}"
 
 
 def notes_on_grace(seat: Seat, now: datetime, renewal_url: str | None) -> list[str]:
     """What else limits the grace: a clock that was set back, and a license that has ended."""
-    notes = [CLOCK_SET_BACK] if _is_grace_shortened(seat) else []
+    notes = [CLOCK_SET_BACK] if seat.clock_set_back else []
     if ends := passed_end(seat):
         notes.append(renewal(ends, now, renewal_url))
     return notes
@@ -77,16 +80,7 @@ def notes_on_grace(seat: Seat, now: datetime, renewal_url: str | None) -> list[s
 
 def passed_end(seat: Seat) -> datetime | None:
     """The end of the license, if it has passed by a clock that was not set back."""
-    return seat.license.expires_at if seat.license and seat.overdue and not _is_grace_shortened(seat) else None
-
-
-def _is_grace_shortened(seat: Seat) -> bool:
-    """Whether the SDK enforces an earlier end than the token's claim `gex`."""
-    token, until = seat.token, seat.offline_until
-    if token is None or until is None:
-        return False
-    claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
-    return bool(until.timestamp() < claims.get("gex", 0))
+    return seat.license.expires_at if seat.license and seat.overdue and not seat.clock_set_back else None
 
 
 def grace(

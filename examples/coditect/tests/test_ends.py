@@ -97,3 +97,13 @@ def test_a_script_is_warned_in_the_late_period_online_and_offline(usher: FakeUsh
             offline = run(project, model.environment("claude"), "-p", "Hi")
     for done in (online, offline):
         assert (done.returncode, done.stderr.count("The license ended")) == (0, 1)
+
+
+def test_the_late_period_names_the_time_until_which_work_is_certain(usher: FakeUsher) -> None:
+    usher.plan.license_expires_at, usher.plan.late_seconds = time.time() - HOUR, 3 * HOUR
+    keeper = started()
+    assert keeper.seat is not None
+    said, until = keeper.sentence(), keeper.seat.offline_until
+    keeper.release()
+    assert until is not None
+    assert f"stop working, {seat_words.moment(until, datetime.now(UTC))} at the earliest." in said

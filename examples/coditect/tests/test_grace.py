@@ -327,3 +327,9 @@ def test_a_script_that_does_not_wait_asks_again_only_a_slow_server(
     ):
         assert cli.main(["--wait", "0", "-p", "Hi"]) == one_answer.NO_SEAT
     assert acquire.call_count == attempts
+
+
+def test_a_script_that_does_not_wait_sends_one_request(usher: FakeUsher, project: Path) -> None:
+    usher.refuse("INTERNAL", "acquire")
+    assert run(project, {}, "--wait", "0", "-p", "Hi").returncode == one_answer.NO_SEAT
+    assert len([request for request in usher.requests if request.path.endswith("/acquire")]) == 1
