@@ -118,8 +118,34 @@ def test_a_returned_pack_takes_its_share_of_an_upgrade(vendor: Vendor) -> None:
     shop.refund(pack)
     assert seen(shop, license) == ("active", "studio", 10) and alerts(shop) == [upgrade["id"]]
     assert charged(shop, shop.buy(buys="updates", license_id=license, plan_id=studio)) == 2 * 2900
-    shop.refund(upgrade, amount=5000)
+    assert vendor.usher.must("GET", "/billing/figures")["one_time"]["seats"] == 10
+    shop.refund(upgrade, amount=100)
+    assert alerts(shop) == [upgrade["id"]]
+    assert "a refund of 49.00 USD" in str(vendor.usher.must("GET", "/billing/figures")["payment_alerts"])
+    shop.refund(upgrade, amount=4900)
     assert seen(shop, license) == ("active", "studio", 10) and alerts(shop) == []
+
+
+def test_a_returned_upgrade_keeps_its_plan_for_a_later_pack_while_stripes_clock_is_ahead(
+    vendor: Vendor, stripe: Stripe
+) -> None:
+    shop = Shop(vendor)
+    license, studio = shop.buy()["license_id"], offer_upgrade(shop)
+    upgrade = shop.buy(buys="upgrade", license_id=license, plan_id=studio)
+    stripe.store.now += 120
+    shop.buy(buys="seats", license_id=license, plan_id=studio)
+    shop.refund(upgrade)
+    assert seen(shop, license) == ("active", "studio", 8) and alerts(shop) == [upgrade["id"]]
+
+
+def test_payments_are_listed_from_the_newest_on(vendor: Vendor, stripe: Stripe) -> None:
+    shop, bought = Shop(vendor), []
+    for _ in range(5):
+        stripe.store.now += 1
+        bought.append(shop.buy()["id"])
+    first = vendor.usher.must("GET", "/billing/payments?limit=3")
+    rest = vendor.usher.must("GET", f"/billing/payments?cursor={first['next_cursor']}")
+    assert [each["id"] for each in first["items"] + rest["items"]] == bought[::-1] and rest["next_cursor"] is None
 
 
 def test_unlimited_seats_are_one_pack(vendor: Vendor) -> None:
@@ -248,7 +274,7 @@ def test_a_refund_is_called_a_refund(
             (900, "payment.refunded"),
             (4900, "payment.refunded"),
         ]
-        assert relay.text("it@buyer1.example", 1).startswith("We have refunded your payment")
+        assert relay.text("it@buyer1.example", 1).startswith("We have refunded your payment of 49.00 USD from 20")
         assert "Your license has ended." in relay.text("it@buyer1.example", 1)
         license = bought["license_id"]
         [invoice] = shop.buyer.must("GET", f"/licenses/{license}/billing/invoices")["items"]

@@ -27,6 +27,12 @@ impl Document for Claim {
     const COLLECTION: Collection = Collection::named("free_claims");
 }
 
+/// Whether the offer counts days from today while the cluster clock lags. They could be over when it catches up.
+pub(crate) fn waits_for_clock(ledger: &Ledger, offer: &Offer) -> bool {
+    let counts_days = offer.trial_days.is_some() || ledger.plan_settings(offer.plan).updates_days.is_some();
+    counts_days && ledger.clock_lag().is_some()
+}
+
 /// The license and the transaction that creates it, which is empty if the customer already has a working one of this
 /// plan. `None` if the customer or the address has had another.
 pub(crate) fn grant(

@@ -126,7 +126,7 @@ impl Fact {
         })
     }
 
-    pub(crate) fn of_payment(ledger: &Ledger, payment: &Payment) -> Self {
+    pub(crate) fn of_payment(ledger: &Ledger, payment: &Payment, seats: u32) -> Self {
         let (order, kept) = (&payment.order, payment.amount - payment.returned);
         let has_paid = payment.is_kept() && kept > 0;
         let plan = ledger.plan(order.plan).filter(|_| has_paid);
@@ -137,7 +137,7 @@ impl Fact {
             license: payment.license,
             is_valid: payment.is_valid(),
             buyer: plan.map(|plan| (order.customer, plan.product)),
-            seats: order.seats,
+            seats,
             paid_at: payment.paid_at,
             kept: has_paid.then(|| (payment.currency.clone(), kept)),
         })

@@ -17,6 +17,7 @@ pub mod history;
 mod intake;
 pub mod key;
 pub mod manual;
+pub mod money;
 mod notices;
 pub mod offer;
 pub mod one_time;

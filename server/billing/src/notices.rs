@@ -13,6 +13,7 @@ use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::{self, Mail, Notice};
 use usher_notices::webhooks::{self, Event, EventType};
 
+use crate::money::money;
 use crate::offer::Offer;
 use crate::one_time::payment::{Payment, PaymentState};
 use crate::record::{LicenseSource, Record, Sale};
@@ -60,7 +61,7 @@ pub(crate) fn of_change(ledger: &Ledger, transaction: &mut Transaction, before: 
     if is_refunded(ledger, now) {
         notices.retain(|notice| *notice != Notice::Ended);
         if before.standing.state != State::Refunded {
-            notices.insert(0, Notice::Refunded);
+            notices.insert(0, Notice::Refunded { payment: None });
             transaction.audit("refund_payment", Some(&license.to_string()));
         }
     }
@@ -143,7 +144,9 @@ pub(crate) fn of_payment(ledger: &Ledger, transaction: &mut Transaction, before:
                 license,
                 object: now.id.clone(),
                 attempt: 0,
-                notice: Notice::Refunded,
+                notice: Notice::Refunded {
+                    payment: Some((money(now.amount.unsigned_abs(), &now.currency), now.paid_at)),
+                },
             };
             mail::queue(ledger, transaction, mail);
         }

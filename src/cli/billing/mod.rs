@@ -1,7 +1,6 @@
 //! `usher billing`: the connection to Stripe, subscriptions and sales figures.
 
 mod adopt;
-mod money;
 mod prices;
 mod self_test;
 mod test_licenses;
@@ -15,7 +14,6 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 use zeroize::Zeroizing;
 
-use self::money::money;
 use super::connection::Connection;
 use super::offer::joined;
 use super::output::{Cell, Output};
@@ -366,4 +364,9 @@ impl Noun {
         };
         SETTINGS.show(output, &settings)
     }
+}
+
+/// An amount of an answer, for people.
+fn money(amount: &Value, currency: &str) -> String {
+    usher_billing::money::money(amount.as_u64().unwrap_or_default(), currency)
 }

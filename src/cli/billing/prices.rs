@@ -2,8 +2,9 @@
 
 use clap::Args;
 use serde_json::{Value, json};
+use usher_billing::money::smallest_units;
 
-use super::money::{money, smallest_units};
+use super::money;
 use super::table;
 use crate::cli::output::{Cell, Output};
 use crate::cli::resource::{Column, cell, set, text};

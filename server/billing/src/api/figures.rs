@@ -1,5 +1,7 @@
 //! The vendor's sales figures.
 
+use std::cmp::Reverse;
+
 use axum::extract::State;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
@@ -21,6 +23,7 @@ use super::state::BillingApi;
 use super::subscriptions::Subscription;
 use crate::figures::{Money, OneTimeFigures, Sales, SubscriptionCount, TrialFigures};
 use crate::history::{Summary, kept_from};
+use crate::one_time::payment::Payment;
 use crate::record::{LicenseSource, Record, Sale};
 use crate::settings::Settings;
 
@@ -97,8 +100,10 @@ fn calculate(api: &Api, at: Option<Timestamp>) -> SalesFigures {
     let at_risk = sales.at_risk();
     let view =
         |of: &Summary| cluster.ledger(|ledger| Some(Subscription::of(ledger, Record::of(ledger, &of.id)?.value)));
-    let alerts = payments::all(api)
-        .filter_map(|payment| cluster.ledger(|ledger| payment.alert(ledger).map(|_| PaymentView::of(ledger, payment))));
+    let has_alert = |payment: &Payment| cluster.ledger(|ledger| payment.alert(ledger).is_some());
+    let mut alerts: Vec<_> = payments::all(api).filter(has_alert).collect();
+    alerts.sort_by_key(|payment| Reverse(payment.paid_at));
+    let alerts = (alerts.into_iter()).map(|payment| cluster.ledger(|ledger| PaymentView::of(ledger, payment)));
     SalesFigures {
         at: Timestamp(at),
         by_state: sales.by_state(),

@@ -16,7 +16,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use usher_api::http::sort_key::SortKey;
 use usher_api::http::time::Timestamp;
-use usher_node::documents::{self, id_of};
+use usher_node::documents::{self, Stored};
 use utoipa::{IntoParams, ToSchema};
 
 use super::state::BillingApi;
@@ -53,7 +53,7 @@ pub(crate) struct PaymentView {
     amount_returned: i64,
     state: PaymentState,
     /// What the state means, or why it has an alert.
-    explanation: &'static str,
+    explanation: String,
     /// Whether the vendor should look at it.
     alert: bool,
     /// When it was charged.
@@ -82,8 +82,8 @@ impl PaymentView {
             amount: payment.amount,
             amount_returned: payment.returned,
             state: payment.state,
-            explanation: alert.unwrap_or(payment.state.explanation()),
             alert: alert.is_some(),
+            explanation: alert.unwrap_or(payment.state.explanation().into()).into(),
             paid_at: Timestamp(payment.paid_at),
             checked_at: Timestamp(payment.checked_at),
         }
@@ -114,6 +114,7 @@ pub enum PaymentField {
     Customer,
     /// Whether it is other than paid, licensed and undisputed.
     IsUnsettled,
+    IsLive,
     PaidAt,
 }
 
@@ -130,6 +131,7 @@ impl Filtered for Payment {
         Some(match field {
             PaymentField::Customer => SortKey::customer(self.order.customer),
             PaymentField::IsUnsettled => SortKey::number(u8::from(is_unsettled)),
+            PaymentField::IsLive => SortKey::number(u8::from(self.live)),
             PaymentField::PaidAt => SortKey::number(self.paid_at.ms()),
         })
     }
@@ -159,15 +161,13 @@ pub async fn payment_warning(api: &Api) -> Option<String> {
     )
 }
 
-/// The payments of the present mode, of one customer if that is given.
-async fn payments(
-    api: &Api,
-    customer: Option<id::CustomerId>,
-    after: Option<DocumentId>,
-) -> impl Iterator<Item = Payment> {
+/// Selects the payments of the present mode, of one customer if that is given.
+fn of_mode(api: &Api, customer: Option<id::CustomerId>) -> [(PaymentField, Option<SortKey>); 2] {
     let live = api.cluster().ledger(Settings::of).live;
-    let found = matching::<Payment>(api, &[(PaymentField::Customer, customer.map(SortKey::customer))], after).await;
-    found.filter(move |payment| payment.live == live)
+    [
+        (PaymentField::Customer, customer.map(SortKey::customer)),
+        (PaymentField::IsLive, Some(SortKey::number(u8::from(live)))),
+    ]
 }
 
 /// Whether a bank debit for the same thing, or for one that changes its price, has not arrived yet.
@@ -175,7 +175,8 @@ pub(super) async fn is_pending(api: &Api, order: &Order) -> bool {
     let (now, subject) = (api.cluster().ledger(Ledger::at), |of: &Order| {
         (of.customer, of.plan, of.buys, of.license)
     });
-    payments(api, Some(order.customer), None).await.any(|payment| {
+    let wanted = of_mode(api, Some(order.customer));
+    matching::<Payment>(api, &wanted, None).await.any(|payment| {
         let is_expected = payment.state == PaymentState::Pending && now.since(payment.paid_at) < DEBIT_MAX;
         // An upgrade is priced by the packs and the plan of its license, which must not change meanwhile.
         let kinds = [payment.order.buys, order.buys];
@@ -200,7 +201,7 @@ pub(crate) struct PaymentQuery {
     customer: Option<CustomerId>,
 }
 
-/// List one-time payments, also those without a license.
+/// List one-time payments, also those without a license, the newest first.
 #[utoipa::path(
     get, path = "/billing/payments", tag = "billing", params(PaymentQuery), security(("api_token" = [])),
     responses((status = 200, description = "A page of payments.", body = Page<PaymentView>)),
@@ -210,17 +211,29 @@ pub(crate) async fn list_payments(
     caller: Caller,
     Query(query): Query<PaymentQuery>,
 ) -> Result<Resource<Page<PaymentView>>, ApiError> {
-    let mut page = Page::<PaymentView>::whole(Vec::new());
-    let after = read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?;
+    let after: Option<DocumentId> = read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?;
     let asked = query.customer.map(|Id(customer)| customer);
-    let found = payments(&api, caller.customer().or(asked), after).await;
-    for payment in found.filter(|payment| asked.is_none_or(|asked| asked == payment.order.customer)) {
-        if page.items.len() == query.limit.get() {
-            page.next_cursor = page.items.last().map(|last| id_of(&[&last.id]).to_string());
-            break;
-        }
-        page.items
-            .push(api.cluster().ledger(|ledger| PaymentView::of(ledger, payment)));
+    if asked.is_some_and(|asked| !caller.sees(asked)) {
+        return Ok(Resource::plain(Page::whole(Vec::new())));
     }
+    // The cursor of this list is only the id, as in earlier releases.
+    let position = after.map(|id| {
+        let last = api.cluster().ledger(|ledger| documents::get::<Payment>(ledger, id));
+        format!("{}.{id}", last.map_or(0, |last| last.value.paid_at.ms()))
+    });
+    let wanted = of_mode(&api, caller.customer().or(asked));
+    let view = |row: Stored<Payment>| api.cluster().ledger(|ledger| PaymentView::of(ledger, row.value));
+    let mut page = newest_first(
+        &api,
+        query.limit,
+        position.as_deref(),
+        PaymentField::PaidAt,
+        &wanted,
+        view,
+    )
+    .await?;
+    page.next_cursor = page
+        .next_cursor
+        .and_then(|next| Some(next.split_once('.')?.1.to_owned()));
     Ok(Resource::plain(page))
 }

@@ -132,6 +132,14 @@ impl Buying {
         if let Some((field, _)) = given.into_iter().find(|(_, is_given)| *is_given) {
             return Err(ApiError::field(field, "only for paid plans; leave it out"));
         }
+        if api
+            .cluster()
+            .ledger(|ledger| free::waits_for_clock(ledger, &self.offer))
+        {
+            return Err(conflict(
+                "This license cannot start while the server's date is wrong. Try again later, or contact the vendor.",
+            ));
+        }
         let email = self.confirmed_email()?;
         self.accept_terms().await?;
         let granted = api

@@ -1,5 +1,7 @@
 //! The one-time payments that a person must look at.
 
+use std::borrow::Cow;
+
 use licensing::catalogue::LicenseStatus;
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
@@ -8,12 +10,13 @@ use super::order::Buys;
 use super::owned::{Coverage, Origin};
 use super::payment::{COMPARED, Payment, PaymentState};
 use super::upgrades::Chain;
+use crate::money::money;
 use crate::record::{DEBIT_MAX, LOST_SHOWN, Sale};
 use crate::wanted::Block;
 
 impl Payment {
     /// Why an upgrade and its license disagree.
-    fn upgrade_alert(&self, ledger: &Ledger, license: LicenseId) -> Option<&'static str> {
+    fn upgrade_alert(&self, ledger: &Ledger, license: LicenseId) -> Option<Cow<'static, str>> {
         let (sale, plan) = (Sale::of(ledger, license)?.value, ledger.license(license)?.plan);
         let additions = Self::added_to(ledger, &sale);
         let chain = Chain::of(sale.purchase.as_deref(), &additions);
@@ -24,25 +27,30 @@ impl Payment {
             let is_stuck = (is_undone || chain.counts(self)) && Some(plan) != self.order.from_plan;
             return (is_stuck && !is_bought_again).then_some(
                 "The upgrade was returned, and what it added was removed. Its license did not go back to the earlier plan, \
-                 because it was changed or more was bought for it. Choose its plan.",
+                 because it was changed or more was bought for it. Choose its plan.".into(),
             );
         }
         let is_last = chain.counted.last().is_some_and(|last| last.id == self.id);
         if !chain.counts(self) || (is_last && plan != self.order.plan) {
-            return Some("The license does not have this upgrade, because it got another plan. Consider a refund.");
-        }
-        let purchase = Self::of_license(ledger, license);
-        let base = || Some(Origin::Base(self.order.customer, sale.base?));
-        let origin = purchase.as_ref().map(Origin::Purchase).or_else(base)?;
-        let coverage = Coverage::of(ledger, origin, &additions, &chain, self);
-        if coverage.has_lost_packs() && self.returned == 0 {
             return Some(
-                "The upgrade also paid for seats that were returned, and the license has lost its share for them. \
-                 Consider a refund of that part.",
+                "The license does not have this upgrade, because it got another plan. Consider a refund.".into(),
             );
         }
-        (is_last && coverage.has_unpaid_packs())
-            .then_some("Seats of the earlier plan were bought while the upgrade was open, and it did not pay for them.")
+        let purchase = Self::of_license(ledger, license);
+        let origin = Origin::of(purchase.as_ref(), self.order.customer, &sale)?;
+        let coverage = Coverage::of(ledger, origin, &additions, &chain, self);
+        let overpaid = coverage.overpaid(self.amount) - self.returned;
+        if overpaid > 0 {
+            let alert = format!(
+                "The upgrade also paid for seats that were returned, and the license has lost its share for them. \
+                 Consider a refund of {}.",
+                money(overpaid.unsigned_abs(), &self.currency)
+            );
+            return Some(alert.into());
+        }
+        (is_last && coverage.has_unpaid_packs()).then_some(
+            "Seats of the earlier plan were bought while the upgrade was open, and it did not pay for them.".into(),
+        )
     }
 
     /// Whether its license does not have what it buys.
@@ -66,7 +74,7 @@ impl Payment {
     }
 
     /// Why the vendor should look at it.
-    pub fn alert(&self, ledger: &Ledger) -> Option<&'static str> {
+    pub fn alert(&self, ledger: &Ledger) -> Option<Cow<'static, str>> {
         let age = ledger.at().since(self.paid_at);
         let is_just_lost = self.lost_at.is_some_and(|at| ledger.at().since(at) < LOST_SHOWN);
         let of_upgrade = self
@@ -75,7 +83,7 @@ impl Payment {
         if let Some(alert) = of_upgrade.and_then(|license| self.upgrade_alert(ledger, license)) {
             return Some(alert);
         }
-        Some(match (self.state, self.license) {
+        let alert = match (self.state, self.license) {
             (PaymentState::Paid, None) => {
                 "It has no license, because its customer or its plan is unknown or cannot be sold. Refund it, and ask \
                  the buyer to order again."
@@ -88,6 +96,7 @@ impl Payment {
             (PaymentState::Lost, _) if is_just_lost => self.state.explanation(),
             _ if is_just_lost => "A dispute about part of the payment was lost. The license is unchanged.",
             _ => return None,
-        })
+        };
+        Some(alert.into())
     }
 }

@@ -9,7 +9,7 @@ use super::order::Buys;
 use super::payment::{Payment, PaymentState};
 use super::upgrades::Chain;
 use crate::days;
-use crate::record::Base;
+use crate::record::{Base, Sale};
 use crate::settings::{OnDispute, OnRefund};
 use crate::terms::{ENDLESS, LICENSE_SEATS_MAX, Terms};
 use crate::wanted::Block;
@@ -24,6 +24,22 @@ pub(crate) fn renewed(until: At, paid_at: At, updates_days: u32) -> At {
 pub(crate) enum Origin<'a> {
     Purchase(&'a Payment),
     Base(CustomerId, Base),
+}
+
+impl<'a> Origin<'a> {
+    /// `None` unless a one-time payment has bought the license, or it has a base.
+    pub(super) fn of(purchase: Option<&'a Payment>, customer: CustomerId, sale: &Sale) -> Option<Self> {
+        purchase
+            .map(Self::Purchase)
+            .or(sale.base.map(|base| Self::Base(customer, base)))
+    }
+
+    fn chain(self, additions: &'a [Payment]) -> Chain<'a> {
+        match self {
+            Self::Purchase(purchase) => Chain::of(Some(&purchase.id), additions),
+            Self::Base(..) => Chain::of(None, additions),
+        }
+    }
 }
 
 /// How the packs for which a counted upgrade was charged compare with those that its license has from before it.
@@ -62,12 +78,20 @@ impl Coverage {
         }
     }
 
-    pub(super) const fn has_lost_packs(&self) -> bool {
+    const fn has_lost_packs(&self) -> bool {
         self.has_returned_seats && self.owned < self.charged
     }
 
     pub(super) const fn has_unpaid_packs(&self) -> bool {
         self.owned > self.charged
+    }
+
+    /// The part of the upgrade's `amount` that paid for returned packs.
+    pub(super) fn overpaid(&self, amount: i64) -> i64 {
+        if !self.has_lost_packs() {
+            return 0;
+        }
+        amount.saturating_mul((self.charged - self.owned).into()) / i64::from(self.charged)
     }
 
     /// What remains of the upgrade's `seats`: a returned pack takes its share with it.
@@ -85,7 +109,7 @@ pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], 
         Origin::Purchase(purchase) => (of_purchase(purchase), Some(purchase)),
         Origin::Base(customer, base) => (of_base(customer, base), None),
     };
-    let chain = Chain::of(purchase.map(|purchase| &*purchase.id), additions);
+    let chain = origin.chain(additions);
     let upgraded = chain.counted.last().map(|upgrade| upgrade.order.plan);
     let before = chain.undone.and_then(|upgrade| upgrade.order.from_plan);
     let counts = |payment: &&Payment| match payment.order.buys {
@@ -120,6 +144,17 @@ pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], 
         block: terms.block.or(suspension),
         ..terms
     }
+}
+
+/// Each upgrade with the seats that its license has from it. Other payments can change them.
+pub(super) fn upgrade_seats(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment]) -> Vec<(Payment, u32)> {
+    let chain = origin.chain(additions);
+    let seats = |upgrade: &Payment| {
+        let left = || Coverage::of(ledger, origin, additions, &chain, upgrade).remaining(upgrade.order.seats);
+        if chain.counts(upgrade) { left() } else { 0 }
+    };
+    let upgrades = additions.iter().filter(|payment| payment.order.buys == Buys::Upgrade);
+    upgrades.map(|upgrade| (upgrade.clone(), seats(upgrade))).collect()
 }
 
 fn of_purchase(purchase: &Payment) -> Terms {

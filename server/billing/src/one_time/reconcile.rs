@@ -6,6 +6,7 @@
 use licensing::catalogue::LicenseStatus;
 use licensing::id::{LicenseId, Seq};
 use licensing::ledger::Ledger;
+use licensing::time::At;
 use licensing::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
@@ -50,14 +51,18 @@ impl Run {
         if is_new && payment.is_valid() {
             payment.license = choose_license(ledger, lookup, &payment);
         }
-        let mut has_changed = !has_written;
+        let (mut has_changed, mut upgrades) = (!has_written, Vec::new());
         if let Some(license) = payment.license {
             let (old, read) = Sale::of(ledger, license).map(|old| (old.value, old.revision)).unzip();
             let mut sale = old.clone().unwrap_or_else(|| first_sale(ledger, license));
             if is_new {
                 join(ledger, &mut sale, &payment);
             }
-            if let Some(terms) = self.terms(ledger, &sale, &payment) {
+            let (purchase, additions) = payments_of(ledger, &sale, &payment);
+            // After a restore, additions can be seen before the purchase.
+            if let Some(origin) = Origin::of(purchase.as_ref(), payment.order.customer, &sale) {
+                let terms = owned::terms(ledger, origin, &additions, self.policy.on_dispute);
+                upgrades = owned::upgrade_seats(ledger, origin, &additions);
                 if is_new || before.as_ref().is_some_and(Payment::is_valid) != payment.is_valid() {
                     report(ledger, lookup, &mut transaction, &sale, &payment, terms);
                 }
@@ -78,7 +83,12 @@ impl Run {
         if payment.state == PaymentState::Failed && before.is_none_or(|before| before.state != payment.state) {
             mail::queue_failed_purchase(ledger, &mut transaction, payment.order.customer, &payment.id);
         }
-        Fact::of_payment(ledger, &payment).append(ledger, &mut transaction);
+        if upgrades.iter().all(|(upgrade, _)| upgrade.id != payment.id) {
+            Fact::of_payment(ledger, &payment, payment.order.seats).append(ledger, &mut transaction);
+        }
+        for (upgrade, seats) in upgrades {
+            Fact::of_payment(ledger, &upgrade, seats).append(ledger, &mut transaction);
+        }
         transaction.put(id_of(&[&payment.id]), revision, &payment);
         Step::Commit(Box::new(transaction))
     }
@@ -101,7 +111,7 @@ impl Run {
         let first_seen = || {
             before
                 .and_then(|before| before.returned_at)
-                .unwrap_or(payment.checked_at)
+                .unwrap_or_else(|| after_known_payments(ledger, &payment))
         };
         payment.returned_at = (payment.order.buys == Buys::Upgrade && payment.is_returned()).then(first_seen);
         let on_refund = before.and_then(|before| before.on_refund);
@@ -110,21 +120,25 @@ impl Run {
             .then(|| on_refund.unwrap_or(self.policy.on_refund));
         payment
     }
+}
 
-    /// `None` unless a one-time payment has bought the license, or it has a base. After a restore, additions can be seen before it.
-    fn terms(&self, ledger: &Ledger, sale: &Sale, payment: &Payment) -> Option<Terms> {
-        let present = |id: &String| {
-            if *id == payment.id {
-                return Some(payment.clone());
-            }
-            Some(Payment::of(ledger, id)?.value)
-        };
-        let additions: Vec<_> = sale.additions.iter().filter_map(present).collect();
-        let purchase = sale.purchase.as_ref().and_then(present);
-        let base = || Some(Origin::Base(payment.order.customer, sale.base?));
-        let origin = purchase.as_ref().map(Origin::Purchase).or_else(base)?;
-        Some(owned::terms(ledger, origin, &additions, self.policy.on_dispute))
-    }
+/// The time of the fetch, or that of the license's latest payment: Stripe's clock can be ahead.
+fn after_known_payments(ledger: &Ledger, payment: &Payment) -> At {
+    let sale = payment.license.and_then(|license| Sale::of(ledger, license));
+    let known = sale.iter().flat_map(|sale| Payment::added_to(ledger, &sale.value));
+    known.map(|known| known.paid_at).fold(payment.checked_at, At::max)
+}
+
+/// The purchase and the additions of a sale, with `payment` in place of its stored state.
+fn payments_of(ledger: &Ledger, sale: &Sale, payment: &Payment) -> (Option<Payment>, Vec<Payment>) {
+    let present = |id: &String| {
+        if *id == payment.id {
+            return Some(payment.clone());
+        }
+        Some(Payment::of(ledger, id)?.value)
+    };
+    let additions = sale.additions.iter().filter_map(present).collect();
+    (sale.purchase.as_ref().and_then(present), additions)
 }
 
 /// The license that the buyer has named, or else a new one if the payment buys a license.

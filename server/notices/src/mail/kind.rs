@@ -162,7 +162,7 @@ impl Kind {
             | Self::UpdatesRenewed => &[
                 "vendor", "customer", "product", "plan", "seats", "date", "includes", "counted",
             ],
-            Self::Refunded => &["vendor", "customer", "product", "outcome"],
+            Self::Refunded => &["vendor", "customer", "product", "payment", "outcome"],
             Self::Problem | Self::ProblemGone => &["vendor", "server", "topic", "details"],
             Self::Invitation => &["vendor", "customer", "date"],
             Self::AddressInUse | Self::PasswordReset | Self::SignIn | Self::PurchaseFailed => &["vendor", "customer"],
@@ -306,7 +306,7 @@ impl Kind {
             Self::Refunded => Definition {
                 name: "refunded",
                 subject: "Your payment for {product} was refunded",
-                body: "We have refunded your payment for {product}. Your bank can take some days to show it.\n\n{outcome}",
+                body: "We have refunded your {payment} for {product}. Your bank can take some days to show it.\n\n{outcome}",
                 action: "Open the portal",
             },
             Self::SeatAssigned => Definition {

@@ -108,6 +108,9 @@ pub struct Message {
     pub license: Option<LicenseId>,
     /// The value of `{date}`.
     pub date: Option<At>,
+    /// The amount of a refunded payment. From cluster version 4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub amount: Option<String>,
     /// The page that its link opens.
     pub path: String,
     /// The license key, or the part of the link after the `#`.
@@ -188,6 +191,7 @@ impl Message {
             customer: None,
             license: None,
             date: None,
+            amount: None,
             path: path.to_owned(),
             secret: None,
             same_key: false,

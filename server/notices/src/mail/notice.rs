@@ -65,8 +65,11 @@ pub enum Notice {
     SeatsAdded,
     /// An upgrade was bought.
     Upgraded,
-    /// A one-time payment was refunded in full.
-    Refunded,
+    /// A payment was refunded in full.
+    Refunded {
+        /// The amount, as people write it, and the time of a one-time payment.
+        payment: Option<(String, At)>,
+    },
     /// The updates end soon.
     UpdatesEnding {
         /// Their end.
@@ -81,6 +84,7 @@ pub enum Notice {
 
 /// Adds a mail to a transaction, unless its kind is switched off or it was queued before. Returns whether it did.
 pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool {
+    let mut amount = None;
     let (kind, date, secret) = match mail.notice {
         Notice::Key { key } => (Kind::Key, None, key),
         Notice::TrialEnding { ends_at } => (Kind::TrialEnding, Some(ends_at), None),
@@ -92,7 +96,11 @@ pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool
         Notice::LicenseFull => (Kind::LicenseFull, None, None),
         Notice::SeatsAdded => (Kind::SeatsAdded, None, None),
         Notice::Upgraded => (Kind::Upgraded, None, None),
-        Notice::Refunded => (Kind::Refunded, None, None),
+        Notice::Refunded { payment } => {
+            let date;
+            (amount, date) = payment.unzip();
+            (Kind::Refunded, date, None)
+        }
         Notice::UpdatesEnding { until } => (Kind::UpdatesEnding, Some(until), None),
         Notice::UpdatesRenewed { until } => (Kind::UpdatesRenewed, Some(until), None),
     };
@@ -106,6 +114,7 @@ pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool
         customer: Some(mail.customer),
         license: Some(mail.license),
         date,
+        amount,
         same_key: kind == Kind::Key && secret.is_none(),
         secret,
         ..Message::new(kind, recipient(ledger, mail.customer), &path, ledger.at())

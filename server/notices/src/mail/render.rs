@@ -208,6 +208,9 @@ fn values(ledger: &Ledger, message: &Message) -> Vec<(&'static str, String)> {
         time_zone::of(ledger)
     };
     values.extend(message.date.map(|date| ("date", day(date, &zone).to_string())));
+    let payment = message.amount.as_ref().zip(message.date);
+    let payment = payment.map(|(amount, date)| format!("payment of {amount} from {}", day(date, &zone)));
+    values.push(("payment", payment.unwrap_or_else(|| "payment".to_owned())));
     if let Some((topic, details)) = message.report.clone() {
         let url = public_url(ledger);
         let server = url.split_once("://").map_or(&*url, |(_, rest)| rest).to_owned();
@@ -270,6 +273,7 @@ fn examples(date: At) -> Vec<(&'static str, String)> {
         ("seats", "10"),
         ("includes", "10 seats"),
         ("counted", "seats"),
+        ("payment", "payment"),
         ("outcome", "Your license has ended."),
         ("advice", key_advice(LicenseKind::Floating)),
         ("server", "license.example"),

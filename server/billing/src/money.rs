@@ -1,7 +1,5 @@
 //! Amounts as people write them, and in Stripe's smallest units.
 
-use serde_json::Value;
-
 /// Stripe's decimals, which differ from those of ISO 4217 for a few currencies.
 fn decimals(currency: &str) -> usize {
     match &*currency.to_uppercase() {
@@ -13,16 +11,20 @@ fn decimals(currency: &str) -> usize {
 }
 
 /// An amount in the smallest unit, for people.
-pub(super) fn money(amount: &Value, currency: &str) -> String {
+pub fn money(amount: u64, currency: &str) -> String {
     let decimals = decimals(currency);
-    let digits = format!("{:01$}", amount.as_u64().unwrap_or_default(), decimals + 1);
+    let digits = format!("{amount:00$}", decimals + 1);
     let (whole, fraction) = digits.split_at(digits.len() - decimals);
     let point = if fraction.is_empty() { "" } else { "." };
     format!("{whole}{point}{fraction} {}", currency.to_uppercase())
 }
 
 /// The smallest units of an amount such as `29` or `29.90`.
-pub(super) fn smallest_units(text: &str, currency: &str) -> Result<u32, String> {
+///
+/// # Errors
+///
+/// The text is no amount in this currency.
+pub fn smallest_units(text: &str, currency: &str) -> Result<u32, String> {
     let (decimals, (whole, fraction)) = (decimals(currency), text.split_once('.').unwrap_or((text, "")));
     let digits = format!("{whole}{fraction:0<decimals$}");
     let is_plain = !whole.is_empty() && fraction.len() <= decimals && digits.bytes().all(|byte| byte.is_ascii_digit());
@@ -45,7 +47,7 @@ mod tests {
             ("1.25", "kwd", 1_250, "1.250 KWD"),
         ] {
             assert_eq!(smallest_units(typed, currency), Ok(units));
-            assert_eq!(money(&units.into(), currency), shown);
+            assert_eq!(money(units.into(), currency), shown);
         }
         for (typed, currency) in [
             ("29,90", "eur"),
