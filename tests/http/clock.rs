@@ -8,7 +8,7 @@ use licensing::ledger::Ledger;
 use serde_json::{Value, json};
 
 use crate::activations::{Machine, with_clock};
-use crate::support::{MovableClock, Options, Sold, TestServer, text, until};
+use crate::support::{Answer, MovableClock, Options, Sold, TestServer, text, until};
 
 const DAY: Duration = Duration::from_secs(86_400);
 
@@ -126,7 +126,23 @@ async fn a_trial_that_began_before_the_date_was_confirmed_keeps_its_length() {
         .post(&extension, json!({"expires_at": day(90)}))
         .await
         .expect(200);
-    for (path, body) in [("/licenses", new), (&extension, extend), ("/imports", import)] {
+    let plan = json!({"product": "coditect", "code": "home", "name": "Home", "seat": "activation", "updates_days": 30});
+    let plan = server.post("/plans", plan).await.expect(201);
+    let with_updates = json!({"plan": plan["id"], "customer": "crm-1"});
+    let offer = json!({"kind": "free"});
+    Answer::of(server.request("PUT", "/plans/home/offer").json(&offer))
+        .await
+        .expect(200);
+    let customer = server.get("/customers/crm-1").await.expect(200);
+    let purchase = json!({"plan_id": plan["id"], "customer_id": customer["id"]});
+    let problem = server.post("/billing/purchases", purchase).await.expect(409);
+    assert!(problem.to_string().contains("date is wrong"), "{problem}");
+    for (path, body) in [
+        ("/licenses", new),
+        ("/licenses", with_updates),
+        (&extension, extend),
+        ("/imports", import),
+    ] {
         let problem = server.post(path, body).await.expect(400);
         assert!(problem.to_string().contains("the cluster clock lags"), "{problem}");
     }

@@ -13,6 +13,7 @@ use pasted::{LicenseKey, RANDOM_BYTES};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::clocks::today_is_unknown;
 use usher_api::counting::LicenseKind;
 use usher_api::http::code::Code;
 use usher_api::http::extract::{InPath, Json, Query, only};
@@ -400,6 +401,10 @@ pub(crate) async fn create_license(
     let starts_at = new.starts_at.map(|start| start.at(&zone));
     let of_plan = |ledger: &Ledger| updates_of_plan(ledger, terms.plan, starts_at.unwrap_or(ledger.at()));
     let of_plan = api.cluster().ledger(of_plan).filter(|_| !terms.is_trial).map(Timestamp);
+    let counts_from_today = of_plan.is_some() && starts_at.is_none() && new.updates_until == Edit::Keep;
+    if counts_from_today && let Some(problem) = api.cluster().ledger(today_is_unknown) {
+        return Err(ApiError::field("updates_until", problem));
+    }
     let dates = NewDates {
         term_seconds: new.term_seconds,
         term_from: new.term_from,
