@@ -147,6 +147,20 @@ async fn an_ended_activation_says_why_also_after_its_permit_has_run_out() {
 }
 
 #[tokio::test]
+async fn a_change_of_plan_that_was_undone_at_once_is_no_deactivation() {
+    let (server, sold) = one_computer().await;
+    let floating = json!({"product": "coditect", "code": "floating", "name": "Floating"});
+    server.post("/plans", floating).await.expect(201);
+    let permit = PC.acquire(&server, &sold.key, &[]).await.expect(200);
+    for plan in ["floating", "pro"] {
+        let path = format!("/licenses/{}", sold.license);
+        server.patch(&path, json!({"plan": plan})).await.expect(200);
+    }
+    let ended = PC.check(&server, &permit).await.problem(410, "ACTIVATION_ENDED");
+    assert_eq!(ended["reason"], "freed");
+}
+
+#[tokio::test]
 async fn a_floating_plan_can_refuse_what_variables_name() {
     let server = TestServer::start().await;
     let sold = server.sell(json!({"seats": 9})).await;

@@ -147,7 +147,7 @@ pub(super) struct Update {
     #[command(flatten)]
     pub(super) which: Which,
 
-    /// Another plan of the same product
+    /// Another plan of the same product. A move to floating seats ends all activations; their computers then need the key
     #[arg(long)]
     plan: Option<String>,
 
@@ -179,6 +179,7 @@ fn count_or_plan(text: &str) -> Result<Value, String> {
 impl Update {
     pub(super) async fn send(self, client: &Client) -> Result<Value, Failure> {
         let mut body = json!({});
+        let compares = self.plan.is_some() || self.dates.updates_until.is_some();
         set(&mut body, "plan", self.plan);
         set(&mut body, "seats", self.seats);
         let given = self.no_entitlements || !self.entitlements.is_empty();
@@ -186,17 +187,24 @@ impl Update {
         set(&mut body, "entitlements", given.then_some(entitlements));
         self.dates.write(&mut body);
         self.edits.write(&mut body)?;
-        let before = match self.dates.updates_until {
-            Some(_) => Some(KIND.get(client, &self.which.license).await?),
-            None => None,
+        let before = if compares {
+            KIND.get(client, &self.which.license).await?
+        } else {
+            Value::Null
         };
         let after = KIND.update(client, &self.which.license, &body).await?;
-        if let Some(before) = before {
+        if self.dates.updates_until.is_some() {
             report_end(
                 "the updates",
                 [&before["updates_until"], &after["updates_until"]],
                 &TimeZone::UTC,
             );
+        }
+        let in_use = &before["seats"]["in_use"];
+        if before["kind"] == "activation" && after["kind"] != "activation" && in_use != 0 {
+            remark(&format!(
+                "Activations ended: {in_use}. Applications that have not kept the key ask for it, also if you move back."
+            ));
         }
         Ok(after)
     }

@@ -4,7 +4,7 @@ use licensing::activation::{Deactivation, Presented};
 use licensing::audit::{AuditEvent, AuditLeaf, Topic};
 use licensing::id::LicenseId;
 use licensing::ledger::Ledger;
-use storage::checkpoint::Order;
+use storage::checkpoint::{Order, StateFile};
 use usher_api::Api;
 use usher_api::http::machine::EndReason;
 
@@ -29,7 +29,14 @@ pub async fn reason(api: &Api, license: LicenseId, permit: Presented) -> Option<
     let still_runs = permit
         .until
         .is_none_or(|until| until > api.cluster().ledger(Ledger::at));
-    match recorded(api, license, permit).await {
+    let mut cause = recorded(api.cluster().history(), license, permit).await;
+    // The history is up to a second behind.
+    if cause.is_none()
+        && let Ok(history) = api.cluster().latest_history().await
+    {
+        cause = recorded(history, license, permit).await;
+    }
+    match cause {
         Some(Deactivation::Unheard | Deactivation::PlanChanged | Deactivation::TrialDropped) => Some(EndReason::Freed),
         Some(Deactivation::Returned | Deactivation::Ended | Deactivation::Replaced | Deactivation::KeyReplaced) => {
             Some(EndReason::Deactivated)
@@ -38,8 +45,8 @@ pub async fn reason(api: &Api, license: LicenseId, permit: Presented) -> Option<
     }
 }
 
-async fn recorded(api: &Api, license: LicenseId, permit: Presented) -> Option<Deactivation> {
-    let (history, topics) = (api.cluster().history(), vec![Topic::Activations(license)]);
+async fn recorded(history: &StateFile, license: LicenseId, permit: Presented) -> Option<Deactivation> {
+    let topics = vec![Topic::Activations(license)];
     let latest = history.audit_about(topics, 0..u64::MAX, Order::NewestFirst, RECORDS_MAX);
     latest.await.ok()?.iter().find_map(
         |record| match AuditLeaf::decode(&record.leaf).ok()?.into_parts().0.event {
