@@ -4,11 +4,13 @@ use std::path::PathBuf;
 
 use anyhow::{Context, anyhow};
 use clap::{Args, Subcommand, ValueEnum};
+use licensing::sharing::REMOVED_USERS;
 use serde_json::{Value, json};
 
 use super::Which;
 use super::rules_import::Import;
 use super::rules_view::{rules_text, test_text, warning};
+use super::units_view::items;
 use crate::cli::failure::Failure;
 use crate::cli::output::{Output, remark};
 use crate::cli::resource::set;
@@ -322,7 +324,8 @@ impl Rules {
     pub(super) async fn run(mut self, client: &Client, output: Output) -> Answered {
         let path = self.which().path("rules");
         let mut rules = client.call(Call::get(&path)).await?;
-        let version = rules["version"].clone();
+        let (version, had_removed) = (rules["version"].clone(), has_removed_users(&rules));
+        let is_replaced = matches!(self.verb, Verb::Set { .. });
         match self.verb {
             Verb::List(_) => return show(output, &rules),
             Verb::Test(test) => return test.run(client, output, &rules).await,
@@ -351,8 +354,19 @@ impl Rules {
         members.remove("version");
         members.remove("warnings");
         members.insert("if_version".to_owned(), version);
-        show(output, &client.call(Call::put(&path, &rules)).await?)
+        let saved = client.call(Call::put(&path, &rules)).await?;
+        if is_replaced && had_removed && !has_removed_users(&saved) {
+            remark(&format!(
+                "The file lacks the group {REMOVED_USERS}, so removed users can use the license again. \
+                 To stop them, repeat `usher license remove-user`."
+            ));
+        }
+        show(output, &saved)
     }
+}
+
+fn has_removed_users(rules: &Value) -> bool {
+    items(rules, "groups").any(|group| group["name"] == REMOVED_USERS)
 }
 
 fn show(output: Output, rules: &Value) -> Answered {
