@@ -160,8 +160,10 @@ impl LookupKey {
                 self.mac(context, &[license.as_bytes(), name.as_bytes(), with]),
             ))
         };
+        // An account without a name, such as `#1001`, is another person on each computer.
+        let only_on = if name.starts_with('#') { fingerprint } else { "" };
         SystemUser {
-            by_name: holder(b"holder by system user", b""),
+            by_name: holder(b"holder by system user", only_on.as_bytes()),
             by_name_and_fingerprint: holder(b"holder by system user and fingerprint", fingerprint.as_bytes()),
             by_name_and_machine: mark.map(|mark| holder(b"holder by system user and mark", mark)),
         }

@@ -338,6 +338,33 @@ async fn a_scheduler_counts_for_a_group_and_keeps_its_token_while_the_old_key_wo
 }
 
 #[tokio::test]
+async fn an_account_without_a_name_takes_a_seat_on_each_computer() {
+    let pool = Pool::with(json!({"seats": 2, "holder": "system_user"}), Options::default()).await;
+    let ask = async |host: &str| pool.ask(host, json!({}), &[("Usher-Account", "%231001")]).await;
+    ask("one").await.expect(200);
+    ask("two").await.expect(200);
+    ask("three").await.problem(409, "SEAT_LIMIT_REACHED");
+}
+
+#[tokio::test]
+async fn refusals_for_different_units_are_different_rows() {
+    let terms = json!({"seats": 9, "units": {"cores": {"amount": 8}, "gpus": {"amount": 1}}});
+    let pool = Pool::with(terms, Options::default()).await;
+    for named in [json!({"cores": 9}), json!({"gpus": 2})] {
+        let body = json!({"license_key": pool.sold.key, "hardware_id": "the-same-host", "use": named});
+        assert!(pool.server.post("/licenses/acquire", body).await.body["code"].is_string());
+    }
+    let refusals = pool.server.get("/refusals").await.expect(200);
+    let units: Vec<_> = refusals["items"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|it| &it["unit"])
+        .collect();
+    assert_eq!(units, ["gpus", "cores"]);
+}
+
+#[tokio::test]
 async fn system_users_are_counted_by_their_account_and_found_by_it() {
     let terms = json!({"seats": 2, "holder": "system_user", "computers_per_user": 1});
     let pool = Pool::with(terms, Options::default()).await;

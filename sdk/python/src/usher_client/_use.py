@@ -45,14 +45,17 @@ def system_user(env: Mapping[str, str]) -> Optional[str]:
 
 
 def account_name() -> Optional[str]:
-    """Return the name of the account that runs this process, if it has one. No variable changes it."""
+    """Return the name of the account that runs this process, or else its number after a `#`. No variable changes it."""
     try:
         if sys.platform == "win32":
             return os.getlogin()
         import pwd
 
-        return pwd.getpwuid(os.getuid()).pw_name
-    except (KeyError, OSError):
+        try:
+            return pwd.getpwuid(os.getuid()).pw_name
+        except KeyError:
+            return f"#{os.getuid()}"
+    except OSError:
         return None
 
 

@@ -54,7 +54,7 @@ pub(crate) fn host_name() -> String {
     text(&uname().nodename)
 }
 
-/// The name of the account that runs this process, if it has one.
+/// The name of the account that runs this process, or else its number after a `#`.
 pub(crate) fn user_name() -> Option<String> {
     let (mut texts, mut found) = ([0; 4096], std::ptr::null_mut());
     // SAFETY: zeros are a valid entry. If one is found, its name ends with a zero and lies in `texts`.
@@ -67,7 +67,8 @@ pub(crate) fn user_name() -> Option<String> {
             texts.len(),
             &raw mut found,
         );
-        (!found.is_null()).then(|| CStr::from_ptr(entry.pw_name).to_string_lossy().into_owned())
+        let name = (!found.is_null()).then(|| CStr::from_ptr(entry.pw_name).to_string_lossy().into_owned());
+        name.or_else(|| Some(format!("#{}", libc::getuid())))
     }
 }
 

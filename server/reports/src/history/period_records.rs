@@ -81,8 +81,7 @@ pub(super) fn too_many(field: &str, max: usize, when: &str) -> ApiError {
 
 /// The error for a figure that does not fit into the memory which the node can spare.
 pub(crate) fn too_large() -> ApiError {
-    let problem =
-        "this period has more sessions and names than the server has memory to report on; choose a shorter one";
+    let problem = "this period has more sessions and names than the server has memory to report on; choose a shorter one, or have the operator give the node more memory";
     ApiError::field("from", problem)
 }
 

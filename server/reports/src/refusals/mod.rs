@@ -159,8 +159,15 @@ struct Refused {
 }
 
 /// What the attempts of one refusal have in common. The address distinguishes users of one machine in records that
-/// contain only the machine.
-type Who = (LicenseId, HolderKey, Option<Arc<str>>, Reason);
+/// contain only the machine. The last two are the unit and the rule.
+type Who = (
+    LicenseId,
+    HolderKey,
+    Option<Arc<str>>,
+    Reason,
+    Option<String>,
+    Option<u32>,
+);
 
 impl Refused {
     /// `None` if the record is not a refused acquire.
@@ -188,7 +195,15 @@ impl Refused {
 
     fn who(&self) -> Who {
         let email = self.email().cloned();
-        (self.license, self.holder, email, Reason::of(&self.rejection))
+        let Lack { unit, rule, .. } = Lack::of(&self.rejection);
+        (
+            self.license,
+            self.holder,
+            email,
+            Reason::of(&self.rejection),
+            unit,
+            rule,
+        )
     }
 
     /// The address that has no named seat.

@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 pub(crate) struct Lack {
     /// The unit that the refusal is about, or `seats`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    unit: Option<String>,
+    pub(super) unit: Option<String>,
     /// How much of it the request needed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) wanted: Option<u32>,
