@@ -188,6 +188,12 @@ def test_a_variable_that_is_set_once_is_accepted_from_anywhere() -> None:
     assert (extra | {"USHER_UPGRADE__FINISH": "manual"}).items() <= found.items()
 
 
+def test_an_extra_variable_replaces_the_setting_with_its_name() -> None:
+    extra = {"name": "USHER_LOG__FORMAT", "value": "text"}
+    container = render({"extraEnv": [extra]})["StatefulSet/usher"]["spec"]["template"]["spec"]["containers"][0]
+    assert [each for each in container["env"] if each["name"] == extra["name"]] == [extra]
+
+
 def test_the_old_seal_key_stays_mounted_while_another_is_set(everything: Object) -> None:
     for objects, key in (
         (render({"seal": {"secret": "usher-seal"}}), "file:/run/usher/seal/key"),
@@ -237,8 +243,6 @@ def test_the_package_contains_the_alerts_and_the_dashboard(everything: Object) -
         ("settings.node.data_dir=/tmp", "is set by the chart"),
         ("settings.NODE.DATA_DIR=/tmp", "USHER_NODE__DATA_DIR is set twice"),
         ("settings.log.Format=text", "USHER_LOG__FORMAT is set twice"),
-        ("extraEnv[0].name=USHER_LOG__FORMAT", "USHER_LOG__FORMAT is set twice"),
-        ("extraEnv[0].name=USHER_API__LISTEN", "USHER_API__LISTEN is set twice"),
         ("extraEnv[0].name=POD_NAME", "POD_NAME is set twice"),
         ("extraEnv[0].name=AWS_REGION,extraEnv[1].name=AWS_REGION", "AWS_REGION is set twice"),
         ("fullnameOverride=" + "a" * 53, "at most 52"),

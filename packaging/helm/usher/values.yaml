@@ -208,7 +208,7 @@ podLabels: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
-# Variables that neither the chart nor `settings` sets.
+# Further variables. One that has the name of a setting replaces it.
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []

@@ -82,11 +82,14 @@ recover:
     {{- end }}
   {{- end }}
 {{- end }}
+{{- $replaced := list }}
+{{- range .Values.extraEnv }}{{ $replaced = append $replaced .name }}{{ end }}
 {{- range list $own .Values.settings }}
 {{- range $section, $settings := . }}
 {{- range $key, $value := $settings }}
-{{- if toString $value }}
-- name: USHER_{{ upper $section }}__{{ upper $key }}
+{{- $name := printf "USHER_%s__%s" (upper $section) (upper $key) }}
+{{- if and (toString $value) (not (has $name $replaced)) }}
+- name: {{ $name }}
   {{- /* Helm reads numbers as floats, and would print 1e+06. */}}
   value: {{ ternary $value (int64 $value) (kindIs "string" $value) | toString | include "usher.escaped" | quote }}
 {{- end }}
