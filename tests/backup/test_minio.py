@@ -83,7 +83,7 @@ def backups_work(usher: BackedUp, variables: dict[str, str], sessions: int) -> N
         usher.says(f"bench sessions --count {sessions} --clients 512 --license-key {facts['license_key']}")
         usher.says("backup create")
         last = usher.json("backup create")
-        assert usher.json("status", code=2)["backups"]["warnings"] == []
+        assert usher.json("status")["backups"]["warnings"] == []
     listed = usher.json(f"backup list {DESTINATION}", variables)["items"]
     assert [backup["location"] for backup in listed] == [last["location"]], "older backups are deleted"
     usher.says(f"backup verify {DESTINATION} --key-file key", variables)
