@@ -612,3 +612,12 @@ def test_a_seat_granted_after_a_release_is_released() -> None:
         thread.join()
         eventually(lambda: server.seats_in_use == 0)
         assert errors == [] or isinstance(errors[0], usher_client.SeatLost)
+
+
+def test_a_certificate_for_another_name_does_not_blame_the_ca() -> None:
+    with FakeUsher(tls=True, hostnames=("wifi.example",)) as fake:
+        url = fake.url.replace("127.0.0.1", "localhost")
+        with pytest.raises(ConnectionFailed) as caught:
+            fake.seat(url=url).acquire()
+    assert "sign-in page" in caught.value.remedy
+    assert "CA" not in caught.value.message + caught.value.remedy

@@ -35,6 +35,8 @@ _MISTAKEN = (
 
 # The codes of OpenSSL, Windows and macOS for a certificate that is not valid yet, or has expired.
 _DATE_ERRORS = (9, 10, 0x800B0101, -67818, -67819)
+# Their codes for a certificate of another host name or address.
+_NAME_ERRORS = (62, 64, 0x800B010F, -67602)
 
 
 class Authorities:
@@ -109,6 +111,9 @@ class Authorities:
         if error.verify_code in _DATE_ERRORS:
             message = f"The certificate of {target} is not trusted: {why}."
             remedy = "Check this computer's clock, or ask the server's operator to renew it."
+        elif error.verify_code in _NAME_ERRORS:
+            message = f"The certificate of {target} is not trusted: {why}."
+            remedy = "Check the URL. If it is right, open the network's sign-in page in a browser."
         elif "Authority Key Identifier" in why:
             remedy = (
                 "If the certificate is the license cluster's own, name the cluster's CA file in USHER_CACERT; else ask "

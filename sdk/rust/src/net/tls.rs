@@ -132,9 +132,10 @@ impl Tls {
                 "it is not valid at this time".to_owned(),
                 "Check this computer's clock, or ask the server's operator to renew it.",
             ),
-            CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. } => {
-                ("it is for another name".to_owned(), "Check the address.")
-            }
+            CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. } => (
+                "it is for another name".to_owned(),
+                "Check the URL. If it is right, open the network's sign-in page in a browser.",
+            ),
             _ => match &self.ca_file {
                 Some(path) => (
                     format!("no CA in {} has signed it", path.display()),
