@@ -32,6 +32,42 @@ pub(crate) struct Exchange {
     pub(crate) clock: Clock,
     /// The servers whose last call failed for a cause that a second attempt would meet again.
     pub(crate) stuck: BTreeSet<usize>,
+    pub(crate) ids: RequestIds,
+}
+
+/// The ids under which one acquire is sent with its user tokens.
+///
+/// The server stores the refusal `USER_REQUIRED` under the request's id, so the next token needs another id. Otherwise the
+/// id stays, also for a renewed token: an attempt with an unknown outcome may have taken a seat under it.
+#[derive(Default)]
+pub(crate) struct RequestIds {
+    first: String,
+    refused: Vec<Option<Secret>>,
+}
+
+impl RequestIds {
+    /// The id under which this token was refused, or else the first one without a refusal.
+    fn of(&mut self, first: &str, user_token: Option<&Secret>) -> String {
+        if self.first != first {
+            (self.first, self.refused) = (first.to_owned(), Vec::new());
+        }
+        match self.number(user_token) {
+            0 => first.to_owned(),
+            number => format!("{first}_{number}"),
+        }
+    }
+
+    /// The server has answered `USER_REQUIRED` to this token.
+    fn refuse(&mut self, user_token: Option<&Secret>) {
+        if self.number(user_token) == self.refused.len() {
+            self.refused.push(user_token.cloned());
+        }
+    }
+
+    fn number(&self, user_token: Option<&Secret>) -> usize {
+        let found = self.refused.iter().position(|refused| refused.as_ref() == user_token);
+        found.unwrap_or(self.refused.len())
+    }
 }
 
 /// The result of a call. A permit ends the session protocol, so it is not one of that protocol's outcomes.
@@ -94,7 +130,8 @@ impl Exchange {
             Request::Acquire {
                 request_id, replaces, ..
             } => {
-                let body = self.acquire(request_id, replaces.as_deref(), user_token);
+                let request_id = self.ids.of(request_id, user_token);
+                let body = self.acquire(&request_id, replaces.as_deref(), user_token);
                 (Method::POST, "/api/v1/licenses/acquire", body)
             }
             Request::Wait {
@@ -143,7 +180,12 @@ impl Exchange {
         }
         let is_success = response.status == 200 && response.json.is_object();
         match (&call.request, response.problem()) {
-            (_, Some(error)) => Ok(Reply::Session(Outcome::of_problem(error))),
+            (_, Some(error)) => {
+                if call.is_acquire() && error.code() == "USER_REQUIRED" {
+                    self.ids.refuse(user_token);
+                }
+                Ok(Reply::Session(Outcome::of_problem(error)))
+            }
             (Request::Release { .. }, _) if is_success && response.json["released"].is_boolean() => {
                 let refused = |code| Outcome::Denied(Error::from_problem(403, json!({"code": code}), None));
                 Ok(Reply::Session(

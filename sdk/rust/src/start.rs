@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::digest::{chance, hex, random};
 use crate::engine::Engine;
 use crate::error::{Error, ErrorKind};
-use crate::exchange::Exchange;
+use crate::exchange::{Exchange, RequestIds};
 use crate::files::{KeptKey, LoanFiles, PermitFiles, SeatLoans, Store, StoredPermit, own_slot};
 use crate::identity::Identity;
 use crate::machine::License;
@@ -180,6 +180,7 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
         verifier: identity.verifier,
         clock: clock.clone(),
         stuck: BTreeSet::new(),
+        ids: RequestIds::default(),
     };
     let engine = Engine {
         protocol: Protocol::new(
@@ -309,6 +310,7 @@ fn read_sessions(settings: &Settings, identity: &Identity) -> (Store, Option<Sea
         token,
         loan: loans.as_mut().and_then(|loans| loans.latest(&clock)),
         has_unusable: unusable.is_some() || loans.as_ref().is_some_and(|loans| loans.has_unusable),
+        other_loan: loans.as_ref().and_then(|loans| loans.other_loan.clone()),
         deleted: store.why_empty(),
     };
     (store, loans, kept, instance)

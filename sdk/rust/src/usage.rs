@@ -61,3 +61,17 @@ pub(crate) fn covers(token: &SessionUse, named: &Use) -> bool {
     }
     named.iter().all(|(name, count)| token.named.get(name) >= Some(count))
 }
+
+/// Why a loan does not serve a request. Its token does not state what a counted feature costs.
+pub(crate) fn explain_other_loan(loan: &SessionUse, named: &Use) -> String {
+    let (held, wanted) = (spelled(&loan.named), spelled(named));
+    format!("This computer has a loan for {held}, but the program asks for {wanted}. Borrow with the same --use.")
+}
+
+fn spelled(named: &Use) -> String {
+    if named.is_empty() {
+        return "no named units".to_owned();
+    }
+    let pairs: Vec<_> = named.iter().map(|(name, count)| format!("{name}={count}")).collect();
+    pairs.join(",")
+}

@@ -7,6 +7,7 @@ import pytest
 from .conftest import Serve
 from .machine import HOUR, Machine, bodies
 from .program import ONE_ROUND, Sdk
+from .vendor import Vendor
 
 
 @pytest.mark.bindings
@@ -104,3 +105,18 @@ def test_a_token_for_fewer_units_is_given_back(sdk: Sdk, machine: Machine, serve
     error = program.set(use="cores=64", state_dir=machine.folder / "other").error("acquire")
     assert (error["code"], "(use)" in error["message"]) == ("SIGNATURE_INVALID", True)
     assert server.requests[-1].path.endswith("/release")
+
+
+def test_a_refusal_names_a_loan_for_another_use(sdk: Sdk, machine: Machine, vendor: Vendor, closed: str) -> None:
+    terms = ("--entitlement", "usher.borrow_days=7", "--unit", "anshpc=16", "--counted-feature", "solve=4:anshpc")
+    key = vendor.sell(machine, *terms)["license_key"]
+    program = machine.run(sdk, real_time=True, acquire_timeout=0.001)
+    request, file = machine.folder / "request", machine.folder / "seat.loan"
+    request.write_text(program.do("borrow-request")["request"])
+    loan = ("--request", request, "--use", "anshpc=16", "--until", "2d", "--out", file)
+    vendor.cluster.command("license", "borrow", key, *loan)
+    program.do("borrow-import", file)
+    said = "This computer has a loan for anshpc=16, but the program asks for solve=4. Borrow with the same --use."
+    assert said in program.set(use="solve=4").error("acquire")["message"]
+    assert said in program.set(url=f"http://{closed}").error("acquire")["message"]
+    assert program.set(use="anshpc=16").acquire().seat["units"] == {"anshpc": 16}

@@ -1,8 +1,9 @@
-"""User tokens that have expired."""
+"""User tokens that are missing or have expired."""
 
 from __future__ import annotations
 
 import base64
+from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import pytest
 
@@ -49,3 +50,38 @@ def test_a_program_in_its_grace_gets_a_seat_after_a_login(sdk: Sdk, machine: Mac
     assert program.seat["reason"]["code"] == "TOKEN_INVALID"
     program.do("login-finish", server.browser(program.do("login")["url"]))
     machine.tick_until(lambda: program.state() == "active", "a seat", step=5)
+
+
+def test_a_login_gets_a_seat_in_the_first_round(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    vendor.sell(machine, "--holder", "user")
+    browser = vendor.cluster.invite(f"ann-{sdk.name}@example.com", "correct horse battery", role="owner")
+    # Another server or a second round would hide a refusal of the request's id.
+    program = machine.run(sdk, real_time=True, url=vendor.cluster.urls[0], acquire_timeout=0.001)
+    asked = dict(parse_qsl(urlsplit(program.do("login")["url"]).query))
+    code = browser.must("POST", "/me/login-codes", {"challenge": asked["challenge"]})["code"]
+    answer = urlencode({"code": code, "state": asked["state"]})
+    program.do("login-finish", f"http://127.0.0.1:{asked['port']}/?{answer}")
+    assert program.acquire().state() == "active"
+
+
+@pytest.mark.parametrize(
+    ("variables", "refusals", "ids"),
+    [
+        ({}, [], "ab"),
+        ({}, ["USER_REQUIRED", "OUTCOME_UNKNOWN"], "abb"),
+        (VARIABLE, ["USER_REQUIRED", "OUTCOME_UNKNOWN", "USER_REQUIRED"], "abab"),
+        (VARIABLE, ["TOKEN_INVALID", "OUTCOME_UNKNOWN", "TOKEN_INVALID"], "aaaa"),
+    ],
+    ids=["login", "unknown-outcome", "ignored-token", "invalid-token"],
+)
+def test_another_token_gets_a_new_id_only_after_user_required(
+    sdk: Sdk, machine: Machine, serve: Serve, *, variables: dict[str, str], refusals: list[str], ids: str
+) -> None:
+    server = serve(users=True, nodes=2)
+    program = machine.run(sdk, variables)
+    program.do("login-finish", server.browser(program.do("login")["url"]))
+    for code in refusals:
+        server.refuse(code, "acquire", times=1)
+    program.acquire()
+    sent = [body["request_id"] for body in bodies(server, "acquire")]
+    assert [sent.index(one) for one in sent] == [ids.index(one) for one in ids]

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass, field
-from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Union
+from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Union
 
 from ._address import Server
 from ._allowance import Allowance, Verifier
@@ -49,6 +49,28 @@ class Identity:
     use: Use
 
 
+class _RequestIds:
+    """The ids under which one acquire is sent with its user tokens.
+
+    The server stores the refusal USER_REQUIRED under the request's id, so the next token needs another id. Otherwise
+    the id stays, also for a renewed token: an attempt with an unknown outcome may have taken a seat under it.
+    """
+
+    def __init__(self, first: str) -> None:
+        self.first = first
+        self._refused: List[Optional[str]] = []
+
+    def of(self, user_token: Optional[str]) -> str:
+        """Return the id under which this token was refused, or else the first one without a refusal."""
+        number = [*self._refused, user_token].index(user_token)
+        return f"{self.first}_{number}" if number else self.first
+
+    def refuse(self, user_token: Optional[str]) -> None:
+        """The server has answered USER_REQUIRED to this token."""
+        if user_token not in self._refused:
+            self._refused.append(user_token)
+
+
 class Exchange:
     """Makes the protocol's calls. Belongs to one thread."""
 
@@ -59,6 +81,7 @@ class Exchange:
         self._verifier = verifier
         self._clock = clock
         self._nonce = ""
+        self._ids = _RequestIds("")
 
     def make(self, call: Call, may_send: Callable[[], bool]) -> Union[Outcome, Permitted]:
         """Send `call` and judge the answer. Never raises: the heartbeats must continue."""
@@ -75,11 +98,15 @@ class Exchange:
 
     def _acquired(self, call: Call, may_send: Callable[[], bool]) -> Union[Outcome, Permitted]:
         refusal: UsherError = UserRequired("")
+        if self._ids.first != call.request_id:
+            self._ids = _RequestIds(call.request_id)
         for user_token in self._user_tokens():
             outcome = self._made(call, may_send, user_token)
             if not (isinstance(outcome, Denied) and isinstance(outcome.error, UserRequired)):
                 return outcome
             refusal = outcome.error
+            if refusal.code == "USER_REQUIRED":
+                self._ids.refuse(user_token)
         return Denied(self._identity.user_token.explained(refusal))
 
     def _made(self, call: Call, may_send: Callable[[], bool], user_token: Optional[str]) -> Union[Outcome, Permitted]:
@@ -113,7 +140,7 @@ class Exchange:
         body: Dict[str, Any] = {
             "license_key": self._identity.license_key,
             "hardware_id": self._identity.hardware_id,
-            "request_id": call.request_id,
+            "request_id": self._ids.of(user_token),
             "client": dict(self._identity.client),
         }
         if user_token:

@@ -25,7 +25,7 @@ from ._log import log
 from ._machine import License, prefix
 from ._messages import HeldLoan
 from ._store import Record, StateName, Store
-from ._use import Use
+from ._use import Use, explain_other_loan
 
 # For this long after its end, errors mention a loan.
 MENTIONED_SECONDS = 7 * 86_400
@@ -58,6 +58,8 @@ class LoanFiles:
         self._user: Optional[tuple[str, Store]] = None
         self.has_unusable = False
         """Whether `latest` has passed over a valid loan."""
+        self.other_loan: Optional[str] = None
+        """What an error says about the first of them that does not cover the request."""
 
     @classmethod
     def find(cls, directory: Path, license_: License, hardware_id: str) -> LoanFiles:
@@ -128,6 +130,8 @@ class LoanFiles:
             if is_suitable and (left <= 0 or not claims.sum or self._claim(loan.code)):
                 return loan
             self.has_unusable = self.has_unusable or left > 0
+            if left > 0 and not is_suitable:
+                self.other_loan = self.other_loan or explain_other_loan(claims.use, use)
         return None
 
     def _claim(self, code: str) -> bool:

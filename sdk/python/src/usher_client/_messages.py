@@ -133,6 +133,8 @@ class Kept:
     """A token or a loan that is not used, because this build is newer than its updates."""
     has_unusable: bool = False
     """Whether a token or a loan is not used, because it is for other units or serves another process."""
+    other_loan: Optional[str] = None
+    """What an error says about a valid loan that does not cover the request."""
 
     def covering(self, released: Optional[date]) -> Kept:
         """Return what a build of this date may use."""

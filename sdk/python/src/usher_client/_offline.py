@@ -39,6 +39,11 @@ def explained(error: UsherError, kept: Kept, now: Reading) -> UsherError:
     return set_back(why, mark) if mark.set_back(now) else _with(error, why)
 
 
+def naming_loan(error: UsherError, kept: Kept) -> UsherError:
+    """Add why a valid loan did not serve the start."""
+    return error if kept.other_loan is None else _with(error, kept.other_loan)
+
+
 def _passed_end(kept: Kept, now: Reading) -> Optional[float]:
     """Return the end of the license, if it has passed by a clock that was not set back. Only a token 2 signs it."""
     if kept.allowance is None or kept.mark is None or kept.mark.set_back(now):

@@ -243,6 +243,7 @@ class _Seat(Terms):
             loan,
             store.why_empty(),
             has_unusable=usable is not record or (loans is not None and loans.has_unusable),
+            other_loan=None if loans is None else loans.other_loan,
         )
         transport = Transport(settings.servers, settings.authorities, settings.machine.mark)
         files, calls = settings.permit_files(), self._permit_calls()

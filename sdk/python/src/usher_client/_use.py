@@ -39,6 +39,16 @@ def read_use(use: Optional[Mapping[Any, Any]]) -> Use:
     return MappingProxyType(named)
 
 
+def explain_other_loan(loan: Use, use: Use) -> str:
+    """Return why a loan does not serve a request. Its token does not state what a counted feature costs."""
+    held, wanted = _spelled(loan), _spelled(use)
+    return f"This computer has a loan for {held}, but the program asks for {wanted}. Borrow with the same --use."
+
+
+def _spelled(use: Use) -> str:
+    return ",".join(f"{name}={count}" for name, count in sorted(use.items())) or "no named units"
+
+
 def system_user(env: Mapping[str, str]) -> Optional[str]:
     """Return the name that the variables give the user."""
     return next((env[name] for name in _USER_VARIABLES if env.get(name, "").strip()), None)

@@ -162,6 +162,8 @@ pub(crate) struct SeatLoans {
     user: Option<(String, Store)>,
     /// Whether `latest` has passed over a valid loan.
     pub(crate) has_unusable: bool,
+    /// What an error says about the first of them that does not cover the request.
+    pub(crate) other_loan: Option<String>,
 }
 
 impl SeatLoans {
@@ -171,6 +173,7 @@ impl SeatLoans {
             named,
             user: None,
             has_unusable: false,
+            other_loan: None,
         }
     }
 
@@ -178,8 +181,11 @@ impl SeatLoans {
     pub(crate) fn latest(&mut self, clock: &Clock) -> Option<HeldLoan> {
         self.files.recent(clock).into_iter().find(|loan| {
             let (stated, left) = (&loan.token.allowance.usage, loan.token.life_left(&clock.now()));
-            let is_usable =
-                usage::covers(stated, &self.named) && (left <= 0.0 || !stated.adds_up || self.claim(&loan.code));
+            let covers = usage::covers(stated, &self.named);
+            if !covers && left > 0.0 && self.other_loan.is_none() {
+                self.other_loan = Some(usage::explain_other_loan(stated, &self.named));
+            }
+            let is_usable = covers && (left <= 0.0 || !stated.adds_up || self.claim(&loan.code));
             self.has_unusable |= !is_usable && left > 0.0;
             is_usable
         })

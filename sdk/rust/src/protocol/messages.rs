@@ -128,6 +128,8 @@ pub(crate) struct Kept {
     pub(crate) deleted: Option<Deleted>,
     /// Whether a token or a loan is not used, because it is for other units or serves another process.
     pub(crate) has_unusable: bool,
+    /// What an error says about a valid loan that does not cover the request.
+    pub(crate) other_loan: Option<String>,
 }
 
 pub(crate) enum Action {

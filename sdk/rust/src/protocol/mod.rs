@@ -407,6 +407,7 @@ impl Protocol {
     }
 
     fn fail(&mut self, error: Error) {
+        let error = offline::naming_loan(error, &self.kept);
         self.standing = Standing::of(Phase::Idle, None, Some(error.clone()));
         (self.due, self.waiting) = (None, Waiting::default());
         self.actions.push(Action::Failed(error));

@@ -46,6 +46,19 @@ pub(super) fn explained(error: Error, kept: &Kept, now: &Reading) -> Error {
     error.with_message(message)
 }
 
+/// Adds why a valid loan did not serve the start.
+pub(super) fn naming_loan(error: Error, kept: &Kept) -> Error {
+    let Some(why) = &kept.other_loan else {
+        return error;
+    };
+    let (message, words, action) = (
+        format!("{} {why}", error.message()),
+        error.user_message(),
+        error.action(),
+    );
+    error.with_message(message).for_user(words, action)
+}
+
 /// The end of the license, if it has passed by a clock that was not set back. Only a token 2 signs it.
 fn passed_end(Token { allowance, mark }: &Token, now: &Reading) -> Option<f64> {
     let shown = || parse_time(allowance.signed.display.license_expires_at.as_deref()?);

@@ -187,7 +187,7 @@ fn replay(trace: &Value) {
                         leftover: text(&kept["leftover"]),
                         loan: loan(&kept["loan"]),
                         deleted,
-                        has_unusable: false,
+                        ..Kept::default()
                     },
                 )
             }

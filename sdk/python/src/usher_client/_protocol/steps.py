@@ -23,6 +23,7 @@ from .._messages import (
     Save,
     Send,
 )
+from .._offline import naming_loan
 from .._state import Phase, Standing, State, StateChange
 from .._waiting import Waiting
 from .rounds import Rounds
@@ -163,6 +164,7 @@ class Steps:
         return [Forget(), *self._settle(now)]
 
     def _fail(self, error: UsherError) -> List[Action]:
+        error = naming_loan(error, self._kept)
         self.standing = Standing(error=error)
         self._due = self._waiting = None
         return [Failed(error)]

@@ -387,7 +387,7 @@ class FakeUsher:
         if call == "acquire":
             check_dates(self.plan, request)
             if self._needs_user:
-                self._users.check(request.body.get("jwt_token"))
+                self._users.check(request.body.get("jwt_token"), request.body.get("request_id"))
         return self._sessions.serve(call, request)
 
     def _refuse_if_planned(self, call: str) -> None:

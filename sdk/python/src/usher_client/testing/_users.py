@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import secrets
-from typing import Any, Callable, Dict, Mapping
+from typing import Any, Callable, Dict, Mapping, Set
 from urllib.parse import parse_qs, urlencode, urlsplit
 
 from .._dates import utc
@@ -24,6 +24,8 @@ class Users:
         self._now = now
         self._challenges: Dict[str, str] = {}
         self._tokens: Dict[str, float] = {}
+        # The ids of the acquires without a user. A real server stores that refusal too.
+        self._refused: Set[str] = set()
 
     def answer(self, page: str, *, allow: bool) -> str:
         """Return where the page of this address sends the browser."""
@@ -45,9 +47,12 @@ class Users:
         self._tokens[token] = ends
         return {"token": token, "email": EMAIL, "expires_at": utc(ends).isoformat()}
 
-    def check(self, token: object) -> None:
-        """Refuse an acquire without a valid token."""
+    def check(self, token: object, request_id: object) -> None:
+        """Refuse an acquire without a valid token, or with the id of one that had no token."""
         if token is None:
+            self._refused.add(str(request_id))
             raise Problem("USER_REQUIRED", 401, "The plan counts users")
         if self._tokens.get(str(token), 0.0) <= self._now():
             raise Problem("TOKEN_INVALID", 401, "Invalid token")
+        if request_id is not None and request_id in self._refused:
+            raise Problem("REQUEST_ID_REUSED", 409, "The request id was already used")
