@@ -18,6 +18,7 @@ from .places import sessions_folder
 from .plural import counted
 from .seat_keeper import SeatKeeper
 from .sync.identity import identify
+from .tiers import excludes
 
 MOST_PROBLEMS = 12
 
@@ -55,9 +56,12 @@ def license_report(seat: SeatKeeper) -> Iterator[str]:
     if held.offline_until is not None and held.offline_until > datetime.now(UTC):
         condition = seat_words.IF_OPEN if seat.must_stay_open else ""
         yield f"  Without a network it works until {held.offline_until.astimezone():%d %B, %H:%M}{condition}."
-    if held.entitlements:
-        named = (name if value is True else f"{name} = {value}" for name, value in held.entitlements.items())
+    included = {name: value for name, value in held.entitlements.items() if not excludes(value)}
+    if included:
+        named = (name if value is True else f"{name} = {value}" for name, value in included.items())
         yield f"  Included: {', '.join(named)}"
+    if excluded := [name for name in held.entitlements if name not in included]:
+        yield f"  Not included: {', '.join(excluded)}"
     yield f"  Session {held.session} on machine {held.hardware_id[:12]}…"
 
 

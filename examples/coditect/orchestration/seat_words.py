@@ -104,7 +104,14 @@ def grace(
         return f"Your sign-in has ended. {left} {_token_advice(cause, environment) or 'Run `coditect login`.'}"
     if isinstance(cause, Refused):
         return f"The license server refuses a seat. {left} {calm(cause)}"
+    if cause is not None and _is_setup_fault(cause):
+        return f"Offline: no connection to the license server can be made. {left} {calm(cause)}"
     return f"Offline: the license server cannot be reached. {left}"
+
+
+def _is_setup_fault(cause: UsherError) -> bool:
+    """Whether waiting does not help. A refused certificate is retryable while another server is only down."""
+    return not cause.retryable or cause.message.startswith("The certificate of")
 
 
 def refused(error: UsherError, environment: Mapping[str, str]) -> str:

@@ -26,9 +26,14 @@ class NotInPlan(NoSeat):
     """The license's plan excludes the feature. The message says where to upgrade."""
 
 
+def excludes(value: object) -> bool:
+    """Whether the value of an entitlement means "no"."""
+    return str(value).strip().lower() in _NO
+
+
 def refusal(feature: Feature, keeper: SeatKeeper, environment: Mapping[str, str]) -> str:
     """The message if the seat's plan excludes the feature; otherwise, and without a seat, an empty text."""
     seat = keeper.seat
-    if seat is None or str(seat.entitlement(feature.value)).strip().lower() not in _NO:
+    if seat is None or not excludes(seat.entitlement(feature.value)):
         return ""
     return f"Your plan does not include {_TITLES[feature]}. Upgrade at {product.upgrade_url(environment)}"

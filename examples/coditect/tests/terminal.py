@@ -37,10 +37,12 @@ class Screen(pyte.Screen):
 class Terminal:
     """The program on a pseudo-terminal. A context manager: it does not outlive its block."""
 
-    def __init__(self, project: Path, environment: Mapping[str, str], *program: str) -> None:
+    def __init__(
+        self, project: Path, environment: Mapping[str, str], *program: str, kind: str = "xterm-256color"
+    ) -> None:
         ours, theirs = os.openpty()
         fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", LINES, COLUMNS, 0, 0))
-        variables = {**os.environ, **environment, "TERM": "xterm-256color", "PYTHONWARNINGS": "error"}
+        variables = {**os.environ, **environment, "TERM": kind, "PYTHONWARNINGS": "error"}
         self.begun = time.monotonic()
         self._process = subprocess.Popen(
             [sys.executable, *(program or ("-m", "orchestration.cli"))],
@@ -118,6 +120,10 @@ class Terminal:
                     shown = "\n".join(line.rstrip() for line in self.screen.display if line.strip())
                     raise AssertionError(f"{pattern!r} is not on the screen:\n{shown}")
                 self._more.wait(0.5)
+
+    def reads_keys(self) -> bool:
+        """Whether the program reads single keys. A dumb terminal shows the prompt before that."""
+        return not termios.tcgetattr(self._ours)[3] & termios.ICANON
 
     def type(self, text: str) -> None:
         """Type a line."""

@@ -51,6 +51,17 @@ def test_a_signal_ends_the_program_and_its_one_session(
 
 
 @BOTH
+def test_sigint_ends_the_program_in_a_dumb_terminal(usher: FakeUsher, project: Path, program: tuple[str, ...]) -> None:
+    with Terminal(project, variables(usher), *program, kind="dumb") as user:
+        eventually(lambda: usher.sessions)
+        user.see("> ")
+        eventually(user.reads_keys)
+        user.kill(signal.SIGINT)
+        assert "Traceback" not in user.text
+    assert usher.sessions == []
+
+
+@BOTH
 def test_ctrl_c_stops_a_command_and_keeps_the_seat(usher: FakeUsher, project: Path, program: tuple[str, ...]) -> None:
     with Terminal(project, variables(usher), *program) as user:
         user.shows("· licensed")

@@ -151,3 +151,29 @@ def test_a_renewal_page_that_the_server_gives_later_is_used(usher: FakeUsher) ->
     said = seat.sentence()
     seat.release()
     assert said.endswith("Renew it at https://acme.example/portal")
+
+
+def test_the_report_lists_excluded_features_apart(usher: FakeUsher) -> None:
+    usher.plan.entitlements = {"agents": 5, "gpu": True, "rest_api": "off", "sync": 0}
+    seat = asked()
+    lines = list(license_report(seat))
+    seat.release()
+    assert "  Included: agents = 5, gpu" in lines
+    assert "  Not included: rest_api, sync" in lines
+
+
+@pytest.mark.parametrize(("ca", "cause"), [("missing", "missing.pem"), ("other", "is not trusted")])
+def test_an_offline_start_names_a_fault_of_tls(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, ca: str, cause: str
+) -> None:
+    with FakeUsher(tls=True) as server, FakeUsher(tls=True) as other:
+        server.plan.offline_start = True
+        for name, value in server.environment.items():
+            monkeypatch.setenv(name, value)
+        asked().release()
+        monkeypatch.setenv("USHER_CACERT", str(other.ca_file if ca == "other" else tmp_path / "missing.pem"))
+        seat = asked()
+        said, entitled = seat.sentence(), seat.entitled
+        seat.release()
+    assert entitled
+    assert cause in said

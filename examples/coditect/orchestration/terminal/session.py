@@ -233,7 +233,8 @@ def _keys() -> KeyBindings:
     def _(event: KeyPressEvent) -> None:
         event.current_buffer.insert_text("\n")
 
-    @keys.add("<sigint>")
+    # In a dumb terminal, the library's own binding wins unless this one is eager.
+    @keys.add("<sigint>", eager=True)
     def _(event: KeyPressEvent) -> None:
         event.app.exit(exception=_Interrupted)
 
