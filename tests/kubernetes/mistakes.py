@@ -29,6 +29,10 @@ def refused_as_dropped_key():
     return pytest.raises(Failed, match="removes the seal key")
 
 
+def wait_for_rollout(cluster):
+    cluster.kubectl("rollout status statefulset/usher --timeout=60s")
+
+
 def install_earlier(cluster, earlier, **values):
     cluster.helm(f"install usher {earlier}/helm/usher -f -", json.dumps(cluster.values | values))
     cluster.wait_for()
@@ -168,9 +172,13 @@ def test_a_kept_tag_without_a_version_gets_a_warning(cluster, earlier):
 
 @pytest.mark.parametrize("way", ["upgrade", "sync"])
 def test_the_seal_key_is_not_dropped(cluster, way):
-    change = getattr(cluster, way)
-    # Otherwise the check of the majority could refuse a change during the rollout of the one before.
-    cluster.down = PODS
+    # One pod, because each step waits for its rollout.
+    cluster.values |= {"replicas": 1}
+
+    def change(**values):
+        getattr(cluster, way)(**values)
+        wait_for_rollout(cluster)
+
     change(seal={"secret": "seal1"})
     for seal in ({}, {"decrypt": True}, {"kmsKey": KMS_KEY}):
         with refused_as_dropped_key():
@@ -183,6 +191,56 @@ def test_the_seal_key_is_not_dropped(cluster, way):
     with refused_as_dropped_key():
         change()
     change(rollout="forced")
+
+
+@pytest.mark.parametrize("step", [{"decrypt": True}, {"kmsKey": KMS_KEY}], ids=["decrypt", "kms"])
+def test_the_seal_key_stays_until_every_pod_has_started_with_the_next_setting(cluster, step):
+    cluster.upgrade(seal={"secret": "seal1"})
+    cluster.wait_for()
+    cluster.upgrade(seal={"secret": "seal1"} | step, rollout="manual")
+    last = step if "kmsKey" in step else {}
+    for rollout in ("guarded", "manual"):
+        with refused_as_dropped_key():
+            cluster.upgrade(seal=last, rollout=rollout)
+    cluster.down = {"usher-0"}
+    cluster.kubectl("delete pods --all")
+    cluster.wait_for(PODS - cluster.down)
+    with refused_as_dropped_key():
+        cluster.upgrade(seal=last, rollout="manual")
+    cluster.stop()
+    cluster.upgrade(seal=last)
+
+
+def test_the_seal_key_stays_while_the_statefulset_is_missing(cluster):
+    cluster.upgrade(seal={"secret": "seal1"})
+    cluster.wait_for()
+    cluster.kubectl(f"{DELETE} --cascade=orphan")
+    with refused_as_dropped_key():
+        cluster.upgrade(storage={"size": "20Gi"})
+    cluster.upgrade(storage={"size": "20Gi"}, seal={"secret": "seal1"})
+
+
+def test_another_seal_secret_needs_an_old_line(cluster):
+    for name, key in {"old": "a\n", "other": "b\n", "copy": "a", "rotated": "b\r\na\r\n"}.items():
+        secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "stringData": {"key": key}}
+        cluster.kubectl("create -f -", json.dumps(secret))
+
+    def notes(secret):
+        values = cluster.values | {"seal": {"secret": secret}}
+        return cluster.helm(f"upgrade usher {CHART} --dry-run=server -f -", json.dumps(values)).partition("NOTES:")[2]
+
+    cluster.upgrade(seal={"secret": "old"})
+    wait_for_rollout(cluster)
+    with pytest.raises(Failed, match=r"other has no line of the Secret old.*Rotate the seal key"):
+        notes("other")
+    assert "Rotate the seal key" not in notes("old")
+    for secret in ("copy", "rotated", "missing"):
+        assert "Rotate the seal key" in notes(secret)
+
+    # The way back from a wrong Secret stays open.
+    cluster.upgrade(seal={"secret": "other"}, rollout="forced", podAnnotations={"broken": "usher-2"})
+    cluster.wait_for({"usher-0", "usher-1"})
+    cluster.upgrade(seal={"secret": "old"})
 
 
 def test_a_rollback_does_not_drop_the_seal_key(cluster):

@@ -34,32 +34,6 @@
 {{- end }}
 {{- end }}
 
-{{/* Refuses pods without the seal key of the installed ones. Takes the context and the new pod's spec. The policy has the same rule. */}}
-{{- define "usher.checkSeal" -}}
-{{- $container := first (last .).containers }}
-{{- with first . }}
-{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "usher.name" .) }}
-{{- $installed := "off" }}
-{{- range dig "spec" "template" "spec" "containers" list $set }}
-  {{- range .env }}
-    {{- if eq .name "USHER_SEAL__KEY" }}{{ $installed = .value | default "off" }}{{ end }}
-  {{- end }}
-{{- end }}
-{{- $hasSetting := false }}
-{{- range $container.env }}
-  {{- $hasSetting = or $hasSetting (eq (toString .name) "USHER_SEAL__KEY") }}
-{{- end }}
-{{- $hasFile := ne $installed "file:/run/usher/seal/key" }}
-{{- range $container.volumeMounts }}
-  {{- $hasFile = or $hasFile (hasPrefix "/run/usher/seal" (toString .mountPath)) }}
-{{- end }}
-{{- if and (ne $installed "off") (not (and $hasSetting $hasFile)) (ne (toString .Values.rollout) "forced") }}
-  {{- $advice := "Keep seal.secret or seal.kmsKey. To stop sealing or use another kind of key, first upgrade with both the old key and seal.decrypt or the new key. If the volumes are not encrypted, use rollout=forced" }}
-  {{- fail (printf "this change removes the seal key %s, which the volumes still need. %s" $installed $advice) }}
-{{- end }}
-{{- end }}
-{{- end }}
-
 {{/* Kubernetes refuses other volumes too, but by then Helm has changed the other objects. */}}
 {{- define "usher.checkStorage" -}}
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "usher.name" .) }}
