@@ -78,3 +78,14 @@ resource "google_storage_bucket_iam_member" "later" {
   member     = local.pods_principal
   depends_on = [google_container_cluster.this]
 }
+
+# Only a warning, because the operator can grant the role.
+check "backup_destination" {
+  assert {
+    condition = try(length(var.values.backup.credentialsSecret) > 0, false) || contains(
+      concat([google_storage_bucket.backups.name], [for bucket in google_storage_bucket.later : bucket.name]),
+      try(regex("^gs://([^/]+)", var.values.backup.destination)[0], local.bucket),
+    )
+    error_message = "values.backup.destination is not a bucket of this module. Backups fail unless you give the output pods_principal the role roles/storage.objectUser there."
+  }
+}

@@ -8,7 +8,7 @@ from pathlib import Path
 import module
 import pytest
 import yaml
-from chart import ROOT, open_egress_ports, render, run
+from chart import ROOT, Failed, open_egress_ports, render, run
 from module import TOFU, run_in
 
 
@@ -53,6 +53,22 @@ def test_the_module_passes_its_tests_and_fits_the_chart(home: Path) -> None:
 def test_the_first_plan_needs_no_cluster(home: Path) -> None:
     module.use_unknown_key(home, 'run "first" { command = plan }\n')
     run_in(home, TOFU, "test")
+
+
+def test_a_bucket_without_a_role_gets_a_warning(home: Path) -> None:
+    quiet = [
+        {"destination": "gs://example-usher-backups/other"},
+        {"destination": "gs://other/usher", "credentialsSecret": "bucket"},
+        {"destination": "s3://other/usher"},
+        {"destination": None, "claim": "backups"},
+    ]
+    inputs = {f"quiet_{number}": {"values": {"backup": backup}} for number, backup in enumerate(quiet)}
+    other = 'run "other" {\nvariables { values = { backup = { destination = "gs://other/usher" } } }\n}\n'
+    module.replace_tests(home, inputs, runs=other)
+    # `tofu test` fails for a check that only warns in a plan.
+    with pytest.raises(Failed, match=r"(?s)Check block assertion failed.*pods_principal") as failure:
+        run_in(home, TOFU, f"-chdir={module.MODULE}", "test")
+    assert '"other"... fail' in str(failure.value) and "4 passed, 1 failed" in str(failure.value)
 
 
 def test_cloud_build_gets_only_what_the_dockerfile_needs(tmp_path: Path) -> None:
