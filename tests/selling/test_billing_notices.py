@@ -71,6 +71,9 @@ def test_ends_of_trials_and_yearly_renewals_are_announced(binary: Path, tmp_path
             vendor.usher.must("POST", "/billing/sync")
             vendor.settle()
             assert mails(vendor.usher) == ["key"] * 5 + ["renewal", "trial_ending"]
+            listed = vendor.usher.must("GET", "/mails")["items"]
+            texts = [vendor.usher.must("GET", f"/mails/{mail['id']}")["text"] for mail in listed]
+            assert sum(", as a trial until 20" in text for text in texts) == 2
 
 
 @pytest.mark.parametrize("was_scheduled", [False, True])

@@ -42,6 +42,28 @@ def test_a_whole_plan_counts_with_its_seats_unless_they_are_unlimited(vendor: Ve
         assert usher.must("GET", "/billing/figures")["seats_sold"] == sold
 
 
+def test_a_change_of_plan_warns_of_what_stops_applications(vendor: Vendor, usher: OneNode) -> None:
+    prices, plans = {}, {}
+    for code, terms in {
+        "large": {"seats": 4, "units": {"cores": {"amount": 64}}},
+        "small": {"seats": 2, "units": {"cores": {"amount": 16}}},
+        "named": {"seats": 4, "holder": "named_user"},
+    }.items():
+        add_plan(usher, code, **terms)
+        prices[code] = vendor.stripe.add_price(code, 500_000, "year")
+        plans[code] = vendor.offer(code, kind="subscription", prices=[prices[code]], whole_plan=True)
+    sale = vendor.buy(vendor.admin(), plan_id=plans["large"], price=prices["large"], seats=None)
+
+    def warnings(code: str) -> list[str]:
+        return list(sale.post("billing/preview", {"price": prices[code]}).body["losses"]["warnings"])
+
+    assert warnings("small") == ["You have 4 seats, and will have 2.", "Your plan has 64 cores, and this one has 16."]
+    assert warnings("named")[0].startswith("This plan has named seats.")
+    sale.change(price=prices["named"])
+    assert sale.terms()["seats"]["assigned"] == 1
+    assert [warning[:23] for warning in warnings("large")] == ["This plan counts units."]
+
+
 def test_a_plan_owns_its_period_of_updates(vendor: Vendor, usher: OneNode) -> None:
     shop = Shop(vendor)
     usher.must("PATCH", f"/plans/{shop.plan}", {"updates_days": 730})

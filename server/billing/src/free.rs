@@ -4,11 +4,12 @@ use licensing::catalogue::{CreateLicense, Plan};
 use licensing::document::Collection;
 use licensing::id::{CustomerId, DocumentId, LicenseId};
 use licensing::ledger::Ledger;
+use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_licenses::licenses::dates::updates_of_plan;
 use usher_node::documents::{self, Document, Transaction};
 use usher_node::keyed_hash::LookupKey;
-use usher_notices::mail;
+use usher_notices::mail::{self, Notice};
 use usher_people::sign_up;
 
 use crate::history::Fact;
@@ -27,10 +28,9 @@ impl Document for Claim {
     const COLLECTION: Collection = Collection::named("free_claims");
 }
 
-/// Whether the offer counts days from today while the cluster clock lags. They could be over when it catches up.
-pub(crate) fn waits_for_clock(ledger: &Ledger, offer: &Offer) -> bool {
-    let counts_days = offer.trial_days.is_some() || ledger.plan_settings(offer.plan).updates_days.is_some();
-    counts_days && ledger.clock_lag().is_some()
+/// Whether the license of an offer has days that count from today.
+pub(crate) fn counts_days(ledger: &Ledger, offer: &Offer) -> bool {
+    offer.trial_days.is_some() || ledger.plan_settings(offer.plan).updates_days.is_some()
 }
 
 /// The license and the transaction that creates it, which is empty if the customer already has a working one of this
@@ -75,10 +75,10 @@ pub(crate) fn grant(
     transaction
         .put(Sale::id(license), None, &sale)
         .license(terms::create(new, updates_until));
-    mail::queue(
-        ledger,
-        &mut transaction,
-        notices::key_mail(ledger, lookup, &sale, offer.plan, customer),
-    );
+    let mut mail = notices::key_mail(ledger, lookup, &sale, offer.plan, customer);
+    if let Notice::Key { trial_ends_at, .. } = &mut mail.notice {
+        *trial_ends_at = expires_at.filter(|_| ledger.supports(Feature::PaymentNotices));
+    }
+    mail::queue(ledger, &mut transaction, mail);
     Some((license, transaction))
 }

@@ -43,6 +43,7 @@ pub(crate) fn key_mail(ledger: &Ledger, lookup: &LookupKey, sale: &Sale, plan: P
         attempt: 0,
         notice: Notice::Key {
             key: key.map(|key| Encrypted::new(lookup, key.reveal())),
+            trial_ends_at: None,
         },
     }
 }

@@ -168,7 +168,7 @@ impl Billing {
         }
     }
 
-    /// Assigns a seat of a new license to its buyer, if the seats are named and the team has nobody else. If this fails, the
+    /// Assigns a seat of a new license or plan to its buyer, if the seats are named and the team has nobody else. If this fails, the
     /// buyer assigns it, as the key mail says.
     pub(crate) async fn seat_buyer(&self, license: LicenseId) {
         let buyer = |ledger: &Ledger| {

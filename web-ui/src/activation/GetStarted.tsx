@@ -87,7 +87,7 @@ function WhomToAsk({ hint, admins }: { hint: string; admins?: Activation['admins
           Ask <TeamAdmins admins={admins} /> for the key. It ends with {hint}.
         </>
       ) : (
-        `Your key ends with ${hint}. It cannot be shown again. If you have lost it, choose New key on the page of this license.`
+        `Your key ends with ${hint}. It cannot be shown again. If you have lost it, choose New key for this license.`
       )}
     </Text>
   );

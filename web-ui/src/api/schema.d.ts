@@ -168,7 +168,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** List one-time payments, also those without a license. */
+        /** List one-time payments, also those without a license, the newest first. */
         get: operations["list_payments"];
         put?: never;
         post?: never;
@@ -4073,6 +4073,8 @@ export interface components {
              * @description How many more seats are in use than the license would have. None is granted until enough were released.
              */
             seats_over: number;
+            /** @description Sentences for the buyer: the seats and up to 20 units that a plan reduces, and what applications need from then on. */
+            warnings: string[];
         };
         /** @description The price of a change, as Stripe calculates it. Amounts are in the currency's smallest unit. */
         ChangePreview: {
@@ -13198,7 +13200,7 @@ export interface operations {
                 "Usher-Wait"?: string;
                 /** @description The user's name in the operating system, percent-encoded. It is for rules and is not verified. */
                 "Usher-User"?: string;
-                /** @description The name of the process's account, percent-encoded. Plans that count system users count it. */
+                /** @description The name of the process's account, or else `#` and its number, percent-encoded. Plans that count system users count it. */
                 "Usher-Account"?: string;
                 /** @description The project, percent-encoded. It is for rules and chargeback, and is not verified. */
                 "Usher-Project"?: string;

@@ -23,7 +23,8 @@ export function BuyMoreButton({ license }: { license: License }) {
       {text}
     </Button>
   );
-  if (sold.can_change && status === 'active') return to('/portal/billing', { dialog: `seats:${id}` });
+  const change = sold.subscription?.price?.whole_plan ? 'Change plan' : label;
+  if (sold.can_change && status === 'active') return to('/portal/billing', { dialog: `seats:${id}` }, change);
   if (sold.can_add_seats) return to(`/portal/licenses/${id}`, { dialog: `more:${id}` });
   if (sold.subscription && !sold.can_buy) return to('/portal/billing', {}, 'Open Billing');
   const isForSale =

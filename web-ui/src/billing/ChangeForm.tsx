@@ -32,7 +32,7 @@ function choicesOf(offers: Offer[], { license, subscription: { price: current, b
   });
   const fits = (price: Price) => price.currency === current?.currency && price.id !== current.id;
   const others = offers
-    .filter(({ kind }) => kind !== 'one_time')
+    .filter(({ kind, seat }) => kind !== 'one_time' && seat === license.seat)
     .filter(({ product_id, kind }) => product_id === license.product.id && (!by_invoice || kind === 'invoice'))
     .flatMap((offer) => offer.prices.filter(fits).map((price) => choice(offer.plan_name, price, offer)));
   const own = offers.find(({ plan_id }) => plan_id === license.plan.id);
@@ -129,10 +129,15 @@ function Cost({ preview }: { preview: Preview }) {
 
 function Losses(losses: Preview['losses']) {
   const { seats, seats_in_use, seats_over, holders, assigned_over, entitlements } = losses;
-  if (seats_over + assigned_over + entitlements.length === 0) return null;
+  // A node of an earlier release sends none.
+  const { warnings = [] } = losses as Partial<typeof losses>;
+  if (seats_over + assigned_over + entitlements.length + warnings.length === 0) return null;
   return (
     <Callout tone="warn" title="What your team loses">
       <ul>
+        {warnings.map((warning) => (
+          <li key={warning}>{warning}</li>
+        ))}
         {seats_over > 0 && (
           <li>
             {seats_in_use} seats are in use{holders.length > 0 && `: ${holders.join(', ')}`}. Nobody is stopped, but

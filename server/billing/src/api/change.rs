@@ -1,17 +1,13 @@
 //! Changing the seats or the plan of a subscription, after a preview of the price and of what would be lost.
 
-use std::collections::BTreeSet;
-
 use axum::extract::State;
-use licensing::catalogue::Entitlement;
-use licensing::id::{self, LicenseId};
+use licensing::id;
 use licensing::ledger::Ledger;
-use licensing::seat::Session;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
+use usher_api::counting::LicenseKind;
 use usher_api::http::extract::{InPath, Json, MaybeJson};
 use usher_api::http::id::{Id, PlanId};
-use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use usher_api::http::text::Handle;
@@ -20,6 +16,7 @@ use utoipa::ToSchema;
 
 use super::connection::conflict;
 use super::license::{LicenseBilling, Subscribed, can_change};
+use super::losses::ChangeLosses;
 use super::order::quantity;
 use super::state::BillingApi;
 use crate::offer::{Offer, OfferKind, plan_of};
@@ -33,8 +30,6 @@ const PREVIEW_VALID_SECONDS: u64 = 3_600;
 
 /// The preview may have come from a node whose clock differs.
 const CLOCKS_APART_SECONDS: u64 = 10;
-
-const HOLDERS_SHOWN: usize = 50;
 
 /// The checked result of a change.
 struct Target {
@@ -124,61 +119,6 @@ impl Target {
     }
 }
 
-/// What a change would take away. No session is ended, and no assignment is deleted.
-#[derive(Default, Serialize, ToSchema)]
-pub(crate) struct ChangeLosses {
-    /// The seats that the license would have.
-    seats: u32,
-    seats_in_use: u32,
-    /// How many more seats are in use than the license would have. None is granted until enough were released.
-    seats_over: u32,
-    /// Up to 50 users or machines that would compete for the remaining seats.
-    holders: Vec<String>,
-    /// How many more named seats are assigned than the license would have.
-    assigned_over: u32,
-    /// The entitlements that the new plan lacks or reduces.
-    entitlements: Vec<String>,
-}
-
-impl ChangeLosses {
-    fn of(ledger: &Ledger, id: LicenseId, target: &Target) -> Option<Self> {
-        let license = ledger.license(id)?;
-        let (old, new) = (&ledger.plan(license.plan)?.terms, &ledger.plan(target.plan)?.terms);
-        let lost = old
-            .entitlements
-            .iter()
-            .filter(|(name, value)| match (value, new.entitlements.get(*name)) {
-                _ if license.entitlements.contains_key(*name) => false,
-                (Entitlement::Number(old), Some(Entitlement::Number(new))) => new < old,
-                (_, new) => new.is_none(),
-            });
-        let seats_in_use = ledger.seats_in_use(id);
-        let seats = if target.price.whole_plan {
-            new.seats
-        } else {
-            target.seats
-        };
-        let seats_over = seats_in_use.saturating_sub(seats.saturating_add(new.overage_max));
-        let sessions = ledger
-            .sessions_of(id, None)
-            .take(if seats_over > 0 { ROWS_PER_LOCK } else { 0 });
-        let holders: BTreeSet<_> = sessions.filter_map(|session| holder_name(ledger, session)).collect();
-        Some(Self {
-            seats,
-            seats_in_use,
-            seats_over,
-            holders: holders.into_iter().take(HOLDERS_SHOWN).map(str::to_owned).collect(),
-            assigned_over: ledger.assigned(id).saturating_sub(seats),
-            entitlements: lost.map(|(name, _)| name.to_string()).collect(),
-        })
-    }
-}
-
-fn holder_name<'a>(ledger: &'a Ledger, session: &'a Session) -> Option<&'a str> {
-    let email = ledger.user_of(session.no).and_then(|user| user.email.as_deref());
-    email.or_else(|| session.client.as_ref()?.hostname())
-}
-
 /// A change to be priced. Members that are left out stay unchanged.
 #[derive(Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
@@ -265,7 +205,14 @@ pub(crate) async fn preview_subscription_change(
     Ok(Resource::plain(ChangePreview {
         losses: api
             .cluster()
-            .ledger(|ledger| ChangeLosses::of(ledger, license, &target))
+            .ledger(|ledger| {
+                ChangeLosses::of(
+                    ledger,
+                    license,
+                    target.plan,
+                    (!target.price.whole_plan).then_some(target.seats),
+                )
+            })
             .unwrap_or_default(),
         recurring_amount: target.price.times(target.seats),
         plan_id: Id(target.plan),
@@ -329,6 +276,8 @@ pub(crate) async fn change_subscription(
         .cluster()
         .ledger(|ledger| Target::of(ledger, record, price.as_deref(), seats))?;
     target.check_date(record, proration_date, api.unix_ms() / 1_000)?;
+    let kind = |ledger: &Ledger| Some(LicenseKind::of_seats(ledger, ledger.license(call.license)?.plan));
+    let was_named = api.cluster().ledger(kind) == Some(LicenseKind::Named);
     call.note("change_subscription", &request.bytes).await?;
     let form = target.form(record, proration_date, str::to_owned);
     // Stripe can hold a change back only for a payment whose result is known at once.
@@ -340,12 +289,16 @@ pub(crate) async fn change_subscription(
     } else {
         call.stripe.invoices(&record.id).await?
     };
+    let billing = call.synced().await?;
+    if applied && !was_named {
+        api.billing().seat_buyer(call.license).await;
+    }
     Ok(Resource::plain(SubscriptionChanged {
         applied,
         payment_url: invoices
             .into_iter()
             .find(|invoice| invoice.status == "open")
             .and_then(|invoice| invoice.url),
-        billing: call.synced().await?,
+        billing,
     }))
 }

@@ -14,6 +14,7 @@ mod endpoint;
 mod figures;
 mod guests;
 mod license;
+mod losses;
 mod offers;
 mod one_time;
 mod order;

@@ -7,6 +7,7 @@ use licensing::id;
 use licensing::ledger::Ledger;
 use licensing::outcome::Kind;
 use usher_api::auth::caller::Caller;
+use usher_api::clocks::today_is_unknown;
 use usher_api::http::code::Code;
 use usher_api::http::extract::{InPath, Json, MaybeJson};
 use usher_api::http::id::Id;
@@ -132,14 +133,6 @@ impl Buying {
         if let Some((field, _)) = given.into_iter().find(|(_, is_given)| *is_given) {
             return Err(ApiError::field(field, "only for paid plans; leave it out"));
         }
-        if api
-            .cluster()
-            .ledger(|ledger| free::waits_for_clock(ledger, &self.offer))
-        {
-            return Err(conflict(
-                "This license cannot start while the server's date is wrong. Try again later, or contact the vendor.",
-            ));
-        }
         let email = self.confirmed_email()?;
         self.accept_terms().await?;
         let granted = api
@@ -147,6 +140,12 @@ impl Buying {
             .ledger(|ledger| free::grant(ledger, api.lookup(), &self.offer, self.customer, email.as_deref()));
         let detail = "You have already had a free or trial license for this product. Choose a paid plan.";
         let (license, transaction) = granted.ok_or_else(|| ApiError::new(Code::AlreadyExists, detail))?;
+        let waits = |ledger: &Ledger| free::counts_days(ledger, &self.offer) && today_is_unknown(api, ledger).is_some();
+        if !transaction.is_empty() && api.cluster().ledger(waits) {
+            return Err(conflict(
+                "This license cannot start while the server's date is wrong. Try again later, or contact the vendor.",
+            ));
+        }
         if transaction.is_empty() {
             note(api, caller, "show_license_key", &license.to_string(), &request.bytes).await?;
         } else {

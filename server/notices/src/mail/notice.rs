@@ -32,6 +32,8 @@ pub enum Notice {
     Key {
         /// Its key; `None` if the customer keeps an earlier one.
         key: Option<Encrypted>,
+        /// Its end, if it is a trial.
+        trial_ends_at: Option<At>,
     },
     /// The trial ends soon.
     TrialEnding {
@@ -86,7 +88,7 @@ pub enum Notice {
 pub fn queue(ledger: &Ledger, transaction: &mut Transaction, mail: Mail) -> bool {
     let mut amount = None;
     let (kind, date, secret) = match mail.notice {
-        Notice::Key { key } => (Kind::Key, None, key),
+        Notice::Key { key, trial_ends_at } => (Kind::Key, trial_ends_at, key),
         Notice::TrialEnding { ends_at } => (Kind::TrialEnding, Some(ends_at), None),
         Notice::Renewal { renews_at } => (Kind::Renewal, Some(renews_at), None),
         Notice::PaymentFailed { usable_until } => (Kind::PaymentFailed, Some(usable_until), None),

@@ -230,7 +230,9 @@ fn values(ledger: &Ledger, message: &Message) -> Vec<(&'static str, String)> {
         let number = (seats < UNLIMITED).then(|| seats.to_string());
         let until = ledger.dates(license.id).updates_until;
         let updates = until.map(|until| format!(", updates until {}", day(until, &TimeZone::UTC)));
-        let includes = Count::included(ledger, license) + &updates.unwrap_or_default();
+        let trial = message.date.filter(|_| message.kind == Kind::Key);
+        let trial = trial.map(|end| format!(", as a trial until {}", day(end, &zone)));
+        let includes = Count::included(ledger, license) + &trial.or(updates).unwrap_or_default();
         let has_ended = matches!(license.status, LicenseStatus::Revoked { .. })
             || license.expires_at.is_some_and(|end| end <= ledger.at());
         let which = format!("Its key ends with {}.", license.key_hint);
