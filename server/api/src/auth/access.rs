@@ -72,7 +72,7 @@ const fn own(method: &'static str, path: &'static str, cost: Cost) -> Rule {
     }
 }
 
-use Cost::{Change, History, List, Page, Stream, Undo};
+use Cost::{Change, History, LargeChange, List, Page, Stream, Undo};
 use Team::{Admin, Member, Nobody};
 use Vendor::{Auditor, Operator, Owner, Support};
 
@@ -116,9 +116,9 @@ pub(crate) const RULES: &[Rule] = &[
     rule("GET", "/licenses/{id}/queue", Auditor, Admin(Page)),
     rule("POST", "/licenses/{id}/end-ticket", Support, Admin(Change)),
     rule("GET", "/licenses/{id}/rules", Auditor, Admin(Page)),
-    rule("PUT", "/licenses/{id}/rules", Operator, Admin(Change)),
+    rule("PUT", "/licenses/{id}/rules", Operator, Admin(LargeChange)),
     rule("POST", "/licenses/{id}/rules/test", Support, Admin(Change)),
-    rule("POST", "/licenses/{id}/rules/translate", Operator, Admin(Change)),
+    rule("POST", "/licenses/{id}/rules/translate", Operator, Admin(LargeChange)),
     rule("POST", "/licenses/{id}/free-token", Support, Admin(Change)),
     rule("GET", "/licenses/{id}/assignments", Auditor, Member(Page)),
     rule("POST", "/licenses/{id}/assign", Operator, Admin(Change)),
@@ -395,7 +395,11 @@ mod tests {
             .iter()
             .filter(|rule| rule.method != "GET" && rule.path != "/logins/current")
         {
-            assert!(matches!(rule.cost(), None | Some(Change)), "{}", rule.path);
+            assert!(
+                matches!(rule.cost(), None | Some(Change | LargeChange)),
+                "{}",
+                rule.path
+            );
         }
     }
 

@@ -108,12 +108,12 @@ impl<S: ApiState> FromRequestParts<S> for Caller {
         let (who, role) = authenticated(parts, api, call).await?;
         Trace::note_sender(role.customer().map_or(Sender::Staff, |_| Sender::Customer));
         let cost = call.cost();
-        if cost == Some(Cost::Change) {
+        if matches!(cost, Some(Cost::Change | Cost::LargeChange)) {
             api.charge_change(who.actor(), 1)?;
         }
         let turn = match (cost, role.customer()) {
             (Some(Cost::History), customer) => Some(Arc::new(api.read_turn(customer).await?)),
-            (Some(Cost::List), Some(customer)) => Some(Arc::new(api.list_turn(customer).await?)),
+            (Some(Cost::List | Cost::LargeChange), Some(customer)) => Some(Arc::new(api.list_turn(customer).await?)),
             _ => None,
         };
         let mut scope = who.bytes().to_vec();

@@ -12,6 +12,8 @@ pub enum Cost {
     List,
     /// It is charged to the customer's budget for changes, by the weight of its commands.
     Change,
+    /// The same, but its body can take many megabytes once it is parsed. A customer sends one at a time.
+    LargeChange,
     /// It reads a whole history, or all rows of a license. It waits for its turn, and may use only spare memory.
     History,
     /// It stays open, and takes one of the customer's places for streams.

@@ -188,7 +188,7 @@ impl Api {
             .map_err(|why| self.no_turn(why))
     }
 
-    /// Waits until a customer's earlier lists are made.
+    /// Waits until a customer's earlier lists and large changes are made.
     pub(super) async fn list_turn(&self, customer: CustomerId) -> Result<Turn, ApiError> {
         self.0
             .shares

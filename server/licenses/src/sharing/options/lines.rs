@@ -5,6 +5,7 @@ use utoipa::ToSchema;
 
 const BYTES_MAX: usize = 512 << 10;
 const LINES_MAX: usize = 10_000;
+const WORDS_MAX: usize = 100_000;
 const SHOWN_CHARS_MAX: usize = 80;
 
 /// A line with those that continue it. It has at least one word.
@@ -92,6 +93,15 @@ pub(super) fn read(text: &str) -> Result<Vec<Line>, String> {
         return Err(format!(
             "it has {} bytes; an options file may have {BYTES_MAX}",
             text.len()
+        ));
+    }
+    // A word takes about 100 bytes of memory.
+    let words = text
+        .split(['\n', '\r'])
+        .flat_map(|line| without_comment(line).split_whitespace());
+    if words.count() > WORDS_MAX {
+        return Err(format!(
+            "it has more than the {WORDS_MAX} words that an options file may have"
         ));
     }
     // Editors on DOS ended a file with Ctrl-Z.

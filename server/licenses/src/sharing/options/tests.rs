@@ -174,6 +174,7 @@ fn other_files_are_refused() {
         ("# nothing\n".to_owned(), "only comments"),
         ("SERVER host ANY\nVENDOR acme".to_owned(), "license file"),
         ("NOLOG IN\n".repeat(10_001), "10001 options"),
+        (format!("GROUP g {}", "a ".repeat(100_000)), "100000 words"),
         ("#".repeat(600_000), "600000 bytes"),
     ] {
         assert!(translate(&text, &target()).unwrap_err().contains(why), "{why}");
