@@ -114,6 +114,8 @@ async fn a_trial_that_began_before_the_date_was_confirmed_keeps_its_length() {
     clock.set_wall_ahead(20 * DAY, false);
     let machine = Machine::number(1);
     let permit = machine.acquire(&server, &sold.key, &[]).await.expect(200);
+    let at_once = json!({"plan": "pro", "customer": "crm-1", "term_seconds": 86_400});
+    server.post("/licenses", at_once).await.expect(400);
     lags(true).await;
     let (new, extend) = (
         json!({"plan": "pro", "customer": "crm-1", "term_seconds": 86_400}),

@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use licensing::id::NodeId;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
+use licensing::version::Feature;
 use raft::{ClusterStatus, Member, STEP_UNPROVEN_MAX};
 
 use crate::{Api, Timestamp};
@@ -72,9 +73,12 @@ pub fn notice(status: &ClusterStatus, is_site: bool) -> Option<String> {
 }
 
 /// Why no length of time is counted from today while the cluster clock lags: it could be over when the clock catches up.
-pub fn today_is_unknown(ledger: &Ledger) -> Option<&'static str> {
-    let problem = "the cluster clock lags, so this cannot be counted from today; give a date, or follow the advice of `usher status`";
-    ledger.clock_lag().map(|_| problem)
+/// This node's clock counts too, because the leader needs a moment to note a lag.
+pub fn today_is_unknown(api: &Api, ledger: &Ledger) -> Option<&'static str> {
+    let problem = "the cluster clock lags behind the system clock, so this cannot be counted from today; give a date, or follow the advice of `usher status`";
+    let behind = At::from_ms(api.unix_ms()).since(ledger.at());
+    let lags = ledger.clock_lag().is_some() || behind > STEP_UNPROVEN_MAX;
+    (lags && ledger.supports(Feature::ClockCorrections)).then_some(problem)
 }
 
 /// The end of a refusal of a date, if the cluster clock that has judged it is far from this node's system clock.

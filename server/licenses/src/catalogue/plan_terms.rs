@@ -24,7 +24,7 @@ pub enum Holder {
     /// Requires a `jwt_token`.
     NamedUser,
     /// One seat per account name of the operating system, on up to `computers_per_user` computers. A request without
-    /// the header `Usher-Account` is counted by its fingerprint.
+    /// the header `Usher-Account` is counted by its fingerprint. A name that begins with `#` takes a seat on each computer.
     SystemUser,
     /// One seat per account name and fingerprint.
     SystemUserAndFingerprint,

@@ -169,7 +169,9 @@ impl<'a> Builder<'a> {
                     row.note(OTHER_KEY);
                 }
             } else {
-                let command = self.new_licenses.create(ledger, license, customer.id, hash, &mut shown);
+                let command =
+                    self.new_licenses
+                        .create(self.context.api, ledger, license, customer.id, hash, &mut shown);
                 self.changes.stages[1].push_back((row.number(), command));
             }
             self.named_seats(ledger, license, &shown);

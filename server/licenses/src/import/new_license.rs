@@ -10,6 +10,7 @@ use licensing::site::POOLS_MAX;
 use licensing::time::At;
 use licensing::version::Feature;
 use licensing::write::Write;
+use usher_api::Api;
 use usher_api::clocks::today_is_unknown;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
@@ -38,6 +39,7 @@ impl NewLicenses {
     /// Checks a license, and adds its seats and dates to `shown`.
     pub(super) fn create(
         &mut self,
+        api: &Api,
         ledger: &Ledger,
         license: &License<'_>,
         customer: CustomerId,
@@ -53,7 +55,7 @@ impl NewLicenses {
             (None, None) => terms.term.map(|_| ledger.at()),
             (start, _) => start,
         };
-        if let (Some(When::FromNow(_)), Some(problem)) = (terms.ends, today_is_unknown(ledger)) {
+        if let (Some(When::FromNow(_)), Some(problem)) = (terms.ends, today_is_unknown(api, ledger)) {
             let field = if terms.term.is_some() { Field::Term } else { Field::Ends };
             row.refuse(field, problem.to_owned());
         }

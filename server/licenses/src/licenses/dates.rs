@@ -102,7 +102,10 @@ impl NewDates {
                 });
             }
             (Some(seconds), _) => {
-                if let (None, Some(problem)) = (create.starts_at, api.cluster().ledger(today_is_unknown)) {
+                if let (None, Some(problem)) = (
+                    create.starts_at,
+                    api.cluster().ledger(|ledger| today_is_unknown(api, ledger)),
+                ) {
                     return refuse(problem);
                 }
                 let start = create.starts_at.unwrap_or_else(|| api.cluster().ledger(Ledger::at));

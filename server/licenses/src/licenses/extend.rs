@@ -57,7 +57,7 @@ pub(crate) async fn extend_license(
         )),
         (Edit::Keep, Some(by)) => {
             api.require(Feature::Renewals, "by")?;
-            Ok((api.cluster().ledger(|ledger| renewal(ledger, license, by))?, true))
+            Ok((api.cluster().ledger(|ledger| renewal(&api, ledger, license, by))?, true))
         }
         (_, Some(_)) => Err(ApiError::field("by", "give this or `expires_at`, not both")),
         (end, None) => {
@@ -68,7 +68,7 @@ pub(crate) async fn extend_license(
     apply_to_current(&api, caller, &request.bytes, license, command).await
 }
 
-fn renewal(ledger: &Ledger, id: LicenseId, by: &str) -> Result<Command, ApiError> {
+fn renewal(api: &Api, ledger: &Ledger, id: LicenseId, by: &str) -> Result<Command, ApiError> {
     let refuse = |fault| ApiError::field("by", format!("it {fault}"));
     let by = pasted::term(by).map_err(refuse)?;
     let license = ledger.license(id).ok_or_else(|| not_found(Kind::License))?;
@@ -79,7 +79,7 @@ fn renewal(ledger: &Ledger, id: LicenseId, by: &str) -> Result<Command, ApiError
         };
         return Err(ApiError::field("by", problem));
     };
-    if let Some(problem) = today_is_unknown(ledger) {
+    if let Some(problem) = today_is_unknown(api, ledger) {
         return Err(ApiError::field("by", problem));
     }
     let end = pasted::after(Timestamp(end.max(ledger.at())).into(), by, &time_zone::of(ledger)).map_err(refuse)?;

@@ -402,7 +402,7 @@ pub(crate) async fn create_license(
     let of_plan = |ledger: &Ledger| updates_of_plan(ledger, terms.plan, starts_at.unwrap_or(ledger.at()));
     let of_plan = api.cluster().ledger(of_plan).filter(|_| !terms.is_trial).map(Timestamp);
     let counts_from_today = of_plan.is_some() && starts_at.is_none() && new.updates_until == Edit::Keep;
-    if counts_from_today && let Some(problem) = api.cluster().ledger(today_is_unknown) {
+    if counts_from_today && let Some(problem) = api.cluster().ledger(|ledger| today_is_unknown(&api, ledger)) {
         return Err(ApiError::field("updates_until", problem));
     }
     let dates = NewDates {
