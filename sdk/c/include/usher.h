@@ -162,9 +162,9 @@ char *usher_seat_renewal_url(const usher_seat *seat);
 bool usher_seat_covers(const usher_seat *seat, const char *released, usher_error **error);
 
 /* An object with state, reason (an error), entitlements, units, position, session, activation, trial, days_left,
- * overdue, updates_until, renewal_url, hardware_id, expires_at, offline_until, last_contact, the signed token or permit
- * as token, its chain, warnings (texts), and license with id, customer, product, plan, plan_name, expires_at, licensee,
- * seats, seats_in_use, key_hint and updates_until (a day). Times are seconds since 1970. */
+ * overdue, clock_set_back, updates_until, renewal_url, hardware_id, expires_at, offline_until, last_contact, the signed
+ * token or permit as token, its chain, warnings (texts), and license with id, customer, product, plan, plan_name,
+ * expires_at, licensee, seats, seats_in_use, key_hint and updates_until (a day). Times are seconds since 1970. */
 char *usher_seat_json(const usher_seat *seat);
 
 /* Releases the seat. Returns whether the server confirmed it in time; otherwise the seat expires a few minutes later.

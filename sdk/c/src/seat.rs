@@ -31,7 +31,7 @@ fn entitlement(seat: Option<&Seat>, name: &Text) -> Option<Entitlement> {
 type Member = fn(&Seat) -> Value;
 
 /// The members of `usher_seat_json`.
-const MEMBERS: [(&str, Member); 20] = [
+const MEMBERS: [(&str, Member); 21] = [
     ("state", |seat| seat.state().to_string().into()),
     ("reason", |seat| seat.reason().as_ref().map(described).into()),
     ("entitlements", |seat| json!(seat.entitlements())),
@@ -43,6 +43,7 @@ const MEMBERS: [(&str, Member); 20] = [
     ("trial", |seat| seat.is_trial().into()),
     ("days_left", |seat| seat.days_left().into()),
     ("overdue", |seat| seat.is_overdue().into()),
+    ("clock_set_back", |seat| seat.is_clock_set_back().into()),
     ("updates_until", |seat| seat.updates_until().map(seconds).into()),
     ("renewal_url", |seat| seat.renewal_url().into()),
     ("hardware_id", |seat| seat.hardware_id().into()),

@@ -80,6 +80,9 @@ public sealed class Seat :
     /// <summary>Whether the license has ended and runs in its late period.</summary>
     public bool IsOverdue => Read("overdue").IsTrue;
 
+    /// <summary>Whether this machine's clock shows an earlier time than it has shown since the server last answered.</summary>
+    public bool IsClockSetBack => Read("clock_set_back").IsTrue;
+
     /// <summary>The page where the user can buy or renew the license.</summary>
     public Uri? RenewalUrl => Read("renewal_url").Address;
 

@@ -71,7 +71,7 @@ internal sealed class Driver : IProgress<int>
         ("session", seat.Session), ("hardware_id", seat.HardwareId), ("last_contact", Written(seat.LastContact)),
         ("units", seat.Units), ("warnings", seat.Warnings),
         ("activation", seat.Activation), ("trial", seat.IsTrial), ("days_left", seat.DaysLeft),
-        ("overdue", seat.IsOverdue), ("updates_until", Written(seat.UpdatesUntil)),
+        ("overdue", seat.IsOverdue), ("clock_set_back", seat.IsClockSetBack), ("updates_until", Written(seat.UpdatesUntil)),
         ("offline_until", Written(seat.OfflineUntil)), ("renewal_url", seat.RenewalUrl?.OriginalString),
         ("license", seat.License is { } license
             ? Of(("id", license.Id), ("product", license.Product), ("plan", license.Plan), ("plan_name", license.PlanName),

@@ -163,6 +163,11 @@ export class Seat extends EventEmitter<{ change: [StateChange]; lost: [StateChan
     return this.#read('overdue') ?? false;
   }
 
+  /** Whether this machine's clock shows an earlier time than it has shown since the server last answered. */
+  get clockSetBack(): boolean {
+    return this.#read('clock_set_back') ?? false;
+  }
+
   /** The page where the user can buy or renew the license. */
   get renewalUrl(): string | undefined {
     return this.#read('renewal_url');

@@ -27,7 +27,7 @@ function written(value) {
 }
 
 const MEMBERS = `state reason entitlements units session hardwareId lastContact activation trial daysLeft overdue
-  updatesUntil offlineUntil renewalUrl warnings`.split(/\s+/);
+  clockSetBack updatesUntil offlineUntil renewalUrl warnings`.split(/\s+/);
 const borrowing = () => new usher.Borrowing(options);
 
 async function start() {

@@ -9,6 +9,7 @@ import shutil
 import pytest
 from usher_client.testing import FakeUsher
 
+from .conftest import Serve
 from .machine import DAY, Machine, bodies
 from .program import Program, Sdk
 from .test_product_file import as_administrator, embed
@@ -37,6 +38,12 @@ def test_one_activation_serves_all_accounts(sdk: Sdk, machine: Machine, vendor: 
     assert ann.error("deactivate")["code"] == "FORBIDDEN"
     assert installer.do("deactivate")["deactivated"]
     assert (ann.error("refresh")["code"], file.exists()) == ("ACTIVATION_ENDED", False)
+
+
+def test_an_account_without_a_name_goes_by_its_number(sdk: Sdk, machine: Machine, serve: Serve) -> None:
+    server = serve()
+    machine.run(Sdk(sdk.name, f"unshare --map-user=51001 {sdk.command}")).acquire()
+    assert server.requests[0].headers["usher-account"] == "%2351001"
 
 
 def test_a_student_deactivates_only_her_own_license(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:

@@ -11,6 +11,7 @@ from .machine import HOUR, Machine
 from .program import Sdk
 
 
+@pytest.mark.bindings
 def test_after_a_corrected_clock_offline_until_is_the_end_that_is_enforced(
     sdk: Sdk, machine: Machine, serve: Serve
 ) -> None:

@@ -151,6 +151,11 @@ public final class Seat implements AutoCloseable {
     return read("overdue").isTrue();
   }
 
+  /** Whether this machine's clock shows an earlier time than it has shown since the server last answered. */
+  public boolean isClockSetBack() {
+    return read("clock_set_back").isTrue();
+  }
+
   /** The page where the user can buy or renew the license. */
   public Optional<URI> renewalUrl() {
     return read("renewal_url").address();

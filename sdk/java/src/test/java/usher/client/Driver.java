@@ -228,7 +228,8 @@ final class Driver {
           "warnings", one.warnings(), "session", one.session(), "hardware_id", one.hardwareId(), "last_contact",
           one.lastContact(), "license", one.license(), "activation", one.activation(), "trial", one.isTrial(),
           "days_left", one.daysLeft(), "overdue", one.isOverdue(), "updates_until", one.updatesUntil(), "offline_until",
-          one.offlineUntil(), "renewal_url", one.renewalUrl().map(String::valueOf));
+          one.offlineUntil(), "renewal_url", one.renewalUrl().map(String::valueOf), "clock_set_back",
+          one.isClockSetBack());
     }
     return value;
   }
