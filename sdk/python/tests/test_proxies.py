@@ -98,6 +98,13 @@ def test_no_proxy_alone_leaves_the_proxy_of_the_system(monkeypatch: pytest.Monke
     assert proxy_for(Server.parse("https://lic.corp.example")) is None
 
 
+def test_the_scheme_that_an_old_python_guesses_on_windows_is_ignored(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("urllib.request.getproxies_environment", dict)
+    monkeypatch.setattr("usher_client._proxies._GUESSES_SCHEME", True, raising=False)
+    use_system_proxies(monkeypatch, {"https": "https://proxy:3128"})
+    assert str(proxy_for(SERVER)) == "proxy:3128"
+
+
 def test_a_forked_child_uses_the_proxy_that_its_parent_has_read(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("urllib.request.getproxies_environment", dict)
     monkeypatch.setattr("usher_client._proxies._system_proxies", [])

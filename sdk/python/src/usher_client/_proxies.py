@@ -26,6 +26,8 @@ from ._network import http, is_forked, urllib
 _SCHEME = re.compile(r"<?(?:https?\s*:\s*[/\\]+|[a-z][a-z0-9]*://)", re.IGNORECASE)
 _WITH_PORT = re.compile(r"(\[.*\]|[^:]*):([0-9]{1,5})")
 _WINDOWS_SETTINGS = r"Software\Microsoft\Windows\CurrentVersion\Internet Settings"
+# These versions put https:// before a proxy that the Windows registry names without a scheme.
+_GUESSES_SCHEME = sys.version_info < (3, 9, 13) or (3, 10) <= sys.version_info < (3, 10, 5)
 _MACOS_SETTINGS = Path("/Library/Preferences/SystemConfiguration/preferences.plist")
 
 # The proxies that the system last named, and the test for its exceptions. A forked child must not ask it again.
@@ -149,7 +151,10 @@ def _read_system() -> Tuple[Dict[str, str], Callable[[str], bool]]:
                 is_exempt = partial(
                     known["_proxy_bypass_macosx_sysconf"], proxy_settings=known["_get_proxy_settings"]()
                 )
-            return dict(known[f"getproxies_{system}"]()), is_exempt
+            proxies = dict(known[f"getproxies_{system}"]())
+            if _GUESSES_SCHEME and system == "registry" and "https" in proxies:
+                proxies["https"] = proxies["https"].replace("https://", "http://", 1)
+            return proxies, is_exempt
     return {}, lambda _host: False
 
 
