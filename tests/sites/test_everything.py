@@ -104,6 +104,7 @@ def test_an_administrator_removes_a_user_and_ends_what_a_job_has_left(world: Wor
     site.usher(f"license remove-user dee@corp.example --license {pool['id']}")
     site.run(f"echo 'RESERVE 1 cad USER boss' > cad.opt; usher license rules import {pool['id']} cad.opt --yes")
     assert all("DENIED_BY_RULE" in start(name, "job-4") for name in ("ann", "dee@corp.example"))
+    assert "remove '#61001' too" in site.said(f"license remove-user 61001 --license {pool['id']}")
     site.run("""echo '{"rules": [], "groups": []}' > none.json""")
     assert "removed users can use the license again" in site.said(f"license rules set {pool['id']} --file none.json")
 

@@ -161,9 +161,10 @@ impl LookupKey {
             ))
         };
         // An account without a name, such as `#1001`, is another person on each computer.
-        let only_on = if name.starts_with('#') { fingerprint } else { "" };
+        let computer = mark.unwrap_or(fingerprint.as_bytes());
+        let only_on = if name.starts_with('#') { computer } else { b"" };
         SystemUser {
-            by_name: holder(b"holder by system user", only_on.as_bytes()),
+            by_name: holder(b"holder by system user", only_on),
             by_name_and_fingerprint: holder(b"holder by system user and fingerprint", fingerprint.as_bytes()),
             by_name_and_machine: mark.map(|mark| holder(b"holder by system user and mark", mark)),
         }

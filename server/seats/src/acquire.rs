@@ -115,7 +115,7 @@ impl From<Permit> for Answered {
         description = "The user's name in the operating system, percent-encoded. It is for rules and is not verified.",
     ), (
         "Usher-Account" = Option<String>, Header, nullable = false, pattern = "^([A-Za-z0-9._~-]|%[0-9A-Fa-f]{2})+$",
-        description = "The name of the process's account, percent-encoded. Plans that count system users count it.",
+        description = "The name of the process's account, or else `#` and its number, percent-encoded. Plans that count system users count it.",
     ), (
         "Usher-Project" = Option<String>, Header, nullable = false, pattern = "^([A-Za-z0-9._~-]|%[0-9A-Fa-f]{2})+$",
         description = "The project, percent-encoded. It is for rules and chargeback, and is not verified.",

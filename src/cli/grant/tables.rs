@@ -65,7 +65,7 @@ const UNIT_DAYS: &[Column] = &[
     ("DAY", |item| cell(item, "/day")),
     ("PEAK", |item| number(item, "/peak")),
     ("SECONDS", |item| number(item, "/seconds")),
-    ("REFUSED", |item| number(item, "/refused")),
+    ("REFUSALS", |item| number(item, "/refused")),
 ];
 
 const ACTIVATION_DAYS: &[Column] = &[

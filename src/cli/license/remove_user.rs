@@ -52,6 +52,11 @@ impl RemoveUser {
                 "NAME: give each name separately, without * or a comma".to_owned(),
             ));
         }
+        for number in names.iter().filter(|name| name.parse::<u32>().is_ok()) {
+            remark(&format!(
+                "If {number} is the number of an account without a name, remove '#{number}' too."
+            ));
+        }
         let (licenses, mut done) = (self.from.licenses(client).await?, Vec::new());
         let has_several_customers = licenses
             .iter()

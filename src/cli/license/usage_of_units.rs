@@ -43,7 +43,11 @@ pub(super) fn with_more(what_if: &Value, name: impl Fn(u64) -> String) -> Vec<(S
 }
 
 fn in_use(item: &Value) -> String {
-    let amount = item["amount"].as_u64().map(|amount| format!(" of {amount}"));
+    // A higher peak is from before the amount was reduced.
+    let amount = item["amount"]
+        .as_u64()
+        .filter(|amount| item["peak"].as_u64() <= Some(*amount));
+    let amount = amount.map(|amount| format!(" of {amount}"));
     format!(
         "at most {}{} in use, {:.1} on average; refusals: {}",
         text(item, "/peak"),
@@ -58,4 +62,18 @@ fn waits(waiting: &Value) -> String {
         .map(|member| seconds_text(waiting[member].as_u64().unwrap_or(0)));
     let [waits, gave_up] = ["/waits", "/gave_up"].map(|member| text(waiting, member));
     format!("{waits}, of which {gave_up} gave up; median {median}, 95 % at most {p95}, longest {longest}")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_peak_is_not_compared_with_an_amount_that_was_reduced_below_it() {
+        for (peak, start) in [(24, "at most 24 of 24 in use"), (28, "at most 28 in use")] {
+            assert!(in_use(&json!({"peak": peak, "amount": 24})).starts_with(start));
+        }
+    }
 }

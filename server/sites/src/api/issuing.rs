@@ -333,7 +333,7 @@ fn contents(ledger: &Ledger, ids: &[LicenseId], before: &[LicenseId], until: At)
     let licenses = ids.iter().map(find).collect::<Result<Vec<_>, _>>()?;
     let customer = licenses.first().and_then(|first| ledger.customer(first.customer));
     let customer =
-        customer.ok_or_else(|| wrong("the site has no active license; the vendor must choose at least one"))?;
+        customer.ok_or_else(|| wrong("the site has no active license; the vendor must extend or reinstate one of its licenses, or choose another"))?;
     if licenses.iter().any(|license| license.customer != customer.id) {
         return Err(wrong("expected licenses of one customer"));
     }
