@@ -33,7 +33,8 @@ class Moved:
         return self._cluster.anonymous().retry(method, path, body, cookie=cookie).status
 
     def check(self) -> None:
-        expect(self._status("POST", "/setup/preview", {"secret": self._old_link}) == 410, "the old link has ended")
+        old_link = {"secret": self._old_link, "password": PASSWORD}
+        expect(self._status("POST", "/setup", old_link) == 410, "the old link has ended")
         expect(self._status("GET", "/me", cookie=self._cookie) == 401, "the old login has ended")
         expect(self._status("POST", "/logins", {"email": ADDRESS, "password": PASSWORD}) == 401, "the password is gone")
 
