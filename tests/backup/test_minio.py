@@ -119,7 +119,7 @@ def a_panic_is_reported(usher: BackedUp, variables: dict[str, str], folder: Path
     with usher.serving(DESTINATION, variables):
         assert "internal error" in usher.says("backup create", code=1)
         assert "the worker `backups` has failed" in usher.says("status", code=2)
-        checks = usher.json("doctor --data data", code=1)["checks"]
+        checks = usher.json("doctor --data data", usher.environment, code=1)["checks"]
         assert {"workers", "backup"} <= {check["check"] for check in checks if check["result"] == "fail"}, checks
         assert 'usher_worker_failing{worker="backups"} 1' in usher.metrics()
 
