@@ -48,11 +48,11 @@ def test_the_files_for_windows_state_their_version(file):
     assert f'"FileVersion", "{VERSION}"' in described and f'"{file}"' in described
 
 
-def test_the_header_compiles_after_that_of_windows():
+def test_the_header_compiles_after_that_of_windows(tmp_path):
     source = "#include <windows.h>\n#define max(a, b) a\n#include <usher.hpp>\n"
     zig = (REPOSITORY / ".venv/cross/zig/bin/python", "-m", "ziglang", "c++", "-target", "x86_64-windows-gnu")
     standard = "".join(re.findall(r"#include <\w+>\n", (WINDOWS / "include/usher.hpp").read_text()))
-    run(*zig, "-std=c++17", "-c", "-o", os.devnull, f"-I{WINDOWS}/include", "-xc++", "-", input=standard + source)
+    run(*zig, "-std=c++17", "-c", f"-I{WINDOWS}/include", "-xc++", "-", input=standard + source, cwd=tmp_path)
 
 
 @pytest.mark.parametrize("processor", ["aarch64", "x86_64"])
