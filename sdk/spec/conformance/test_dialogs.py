@@ -139,7 +139,8 @@ def test_a_folder_that_cannot_be_created_is_named_with_that_cause(
     # Permissions would not stop root. This stops the creation of the folder, and a write then finds none.
     (machine.folder / "state").symlink_to("nowhere")
     warnings = machine.run(sdk).acquire().seat["warnings"]
-    assert warnings and all(" exists" in warning for warning in warnings), warnings
+    cause = "File already exists" if sdk.name == "wine" else "File exists"
+    assert warnings and all(cause in warning for warning in warnings), warnings
 
 
 def test_two_versions_each_use_the_permit_that_covers_them(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
