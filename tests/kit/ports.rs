@@ -6,7 +6,7 @@
 use std::net::{Ipv4Addr, TcpListener};
 
 const BLOCK: u16 = 30;
-const BLOCKS: std::ops::Range<u16> = 5_300..32_000;
+const BLOCKS: std::ops::Range<u16> = 10_100..32_000;
 
 /// The first of 29 consecutive ports on 127.0.0.1, which is enough for `usher demo`.
 pub(crate) fn reserve_ports() -> u16 {

@@ -22,8 +22,8 @@ export function temporaryDirectory(after) {
 
 // The blocks of tests/kit/usher_kit/addresses.py. A listener on the last port of a block reserves the others.
 const BLOCK = 30;
-const FIRST_PORT = 5300;
-const BLOCKS = 890;
+const FIRST_PORT = 10_100;
+const BLOCKS = 730;
 // Blocks are used in turn, so that no connection that a test left open leads to the server of the next.
 let nextBlock = 0;
 

@@ -11,9 +11,10 @@ from typing import NamedTuple
 
 from .checks import Failed
 
-# Enough for the three nodes of `usher demo`, and above the ports that it chooses without `--base-port`.
+# Enough for the three nodes of `usher demo`.
 BLOCK = 30
-BLOCKS = range(5_300, 32_000, BLOCK)
+# Browsers and Node.js refuse to connect to some ports. The highest is 10080: https://fetch.spec.whatwg.org/#port-blocking
+BLOCKS = range(10_100, 32_000, BLOCK)
 DEFAULT_PORT = 4_600
 
 
