@@ -111,7 +111,7 @@ def grace(
 
 def _is_setup_fault(cause: UsherError) -> bool:
     """Whether waiting does not help. A refused certificate is retryable while another server is only down."""
-    return not cause.retryable or cause.message.startswith("The certificate of")
+    return not cause.retryable or cause.reason == "certificate"
 
 
 def refused(error: UsherError, environment: Mapping[str, str]) -> str:

@@ -128,7 +128,9 @@ class Authorities:
                 "On macOS, run `Install Certificates.command` from Python's folder in Applications; elsewhere run "
                 f"`pip install certifi`. {_NAME_IT}"
             )
-        return ConnectionFailed(message, remedy=remedy, retryable=False)
+        failure = ConnectionFailed(message, remedy=remedy, retryable=False)
+        failure.reason = "certificate"
+        return failure
 
 
 def _named(settings: List[Tuple[str, Optional[str]]]) -> List[Tuple[str, Path]]:
