@@ -62,6 +62,7 @@ metadata:
     app.kubernetes.io/version: "0.4.0"
   annotations:
     usher/replicas: "3"
+    usher/seal-key: "none"
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow

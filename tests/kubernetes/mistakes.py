@@ -193,31 +193,36 @@ def test_the_seal_key_is_not_dropped(cluster, way):
     change(rollout="forced")
 
 
+@pytest.mark.parametrize("way", ["upgrade", "sync"])
 @pytest.mark.parametrize("step", [{"decrypt": True}, {"kmsKey": KMS_KEY}], ids=["decrypt", "kms"])
-def test_the_seal_key_stays_until_every_pod_has_started_with_the_next_setting(cluster, step):
-    cluster.upgrade(seal={"secret": "seal1"})
+def test_the_seal_key_stays_until_every_pod_has_started_with_the_next_setting(cluster, step, way):
+    change = getattr(cluster, way)
+    change(seal={"secret": "seal1"})
     cluster.wait_for()
-    cluster.upgrade(seal={"secret": "seal1"} | step, rollout="manual")
+    change(seal={"secret": "seal1"} | step, rollout="manual")
     last = step if "kmsKey" in step else {}
     for rollout in ("guarded", "manual"):
         with refused_as_dropped_key():
-            cluster.upgrade(seal=last, rollout=rollout)
+            change(seal=last, rollout=rollout)
     cluster.down = {"usher-0"}
     cluster.kubectl("delete pods --all")
     cluster.wait_for(PODS - cluster.down)
     with refused_as_dropped_key():
-        cluster.upgrade(seal=last, rollout="manual")
+        change(seal=last, rollout="manual")
     cluster.stop()
-    cluster.upgrade(seal=last)
+    change(seal=last)
 
 
-def test_the_seal_key_stays_while_the_statefulset_is_missing(cluster):
-    cluster.upgrade(seal={"secret": "seal1"})
+@pytest.mark.parametrize("way", ["upgrade", "sync"])
+def test_the_seal_key_stays_while_the_statefulset_is_missing(cluster, way):
+    change = getattr(cluster, way)
+    change(seal={"secret": "seal1"})
     cluster.wait_for()
     cluster.kubectl(f"{DELETE} --cascade=orphan")
     with refused_as_dropped_key():
-        cluster.upgrade(storage={"size": "20Gi"})
-    cluster.upgrade(storage={"size": "20Gi"}, seal={"secret": "seal1"})
+        change(storage={"size": "20Gi"})
+    assert cluster.kubectl("get statefulsets -o name") == ""
+    change(storage={"size": "20Gi"}, seal={"secret": "seal1"})
 
 
 def test_another_seal_secret_needs_an_old_line(cluster):
@@ -243,13 +248,17 @@ def test_another_seal_secret_needs_an_old_line(cluster):
     cluster.upgrade(seal={"secret": "old"})
 
 
-def test_a_rollback_does_not_drop_the_seal_key(cluster):
+@pytest.mark.parametrize("rollout", ["guarded", "forced"])
+def test_a_rollback_does_not_drop_the_seal_key(cluster, rollout):
     cluster.values["admissionPolicy"] = True
-    cluster.upgrade()
+    cluster.upgrade(rollout=rollout)
     cluster.wait_for()
+    # The times of changes are whole seconds.
+    time.sleep(1)
     cluster.upgrade(seal={"secret": "seal1"})
     with refused_as_dropped_key():
         cluster.helm("rollback usher 1")
+    assert "USHER_SEAL__KEY" in cluster.kubectl("get statefulset usher -o yaml")
     for command in ("rollout restart statefulset/usher", "scale statefulset usher --replicas=4"):
         cluster.kubectl(command)
 

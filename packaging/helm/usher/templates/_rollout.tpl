@@ -3,6 +3,13 @@
 {{ if not (has .Values.rollout (list "manual" "forced")) }}yes{{ end }}
 {{- end }}
 
+{{/* The annotation of a forced rollout. It frees only what is older, so that a rollback to this revision is guarded. */}}
+{{- define "usher.forcedAt" -}}
+{{- if eq (toString .Values.rollout) "forced" -}}
+usher/forced-at: {{ dateInZone "2006-01-02T15:04:05Z" now "UTC" | quote }}
+{{- end }}
+{{- end }}
+
 {{/*
 Refuses a change that would restart one of only two ready pods. Takes the context, and the new pod's checksum and spec.
 

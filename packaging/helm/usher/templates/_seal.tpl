@@ -5,6 +5,17 @@
 {{- end }}
 {{- end }}
 
+{{/* The setting seal.key in a pod's spec, or nothing. */}}
+{{- define "usher.sealKey" -}}
+{{- $key := "" }}
+{{- range .containers }}
+  {{- range .env }}
+    {{- if eq (toString .name) "USHER_SEAL__KEY" }}{{ $key = .value | default "" }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- $key }}
+{{- end }}
+
 {{/* What the volumes may still need, as JSON: the `setting`, the key's `file`, and an `oldSecret` other than seal.secret. */}}
 {{- define "usher.sealNeeds" -}}
 {{- $name := include "usher.name" . }}
@@ -17,12 +28,7 @@
 {{- $isRollingOut := include "usher.isRollingOut" . }}
 {{- $needs := dict }}
 {{- range $spec := $specs }}
-  {{- $key := "" }}
-  {{- range .containers }}
-    {{- range .env }}
-      {{- if eq .name "USHER_SEAL__KEY" }}{{ $key = .value | default "" }}{{ end }}
-    {{- end }}
-  {{- end }}
+  {{- $key := include "usher.sealKey" . }}
   {{- $isFile := eq $key "file:/run/usher/seal/key" }}
   {{- if $isFile }}{{ $_ := set $needs "file" true }}{{ end }}
   {{- /* A pod needs its earlier key once more, to start with `off` or with another kind of key. */}}
@@ -39,7 +45,7 @@
 {{- toJson $needs }}
 {{- end }}
 
-{{/* Refuses pods without the seal key of the installed ones. Takes the context and the new pod's spec. The policy compares only templates. */}}
+{{/* Refuses pods without the seal key of the installed ones. Takes the context and the new pod's spec. */}}
 {{- define "usher.checkSeal" -}}
 {{- $container := first (last .).containers }}
 {{- with first . }}

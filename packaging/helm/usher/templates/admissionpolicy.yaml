@@ -93,15 +93,41 @@ spec:
         && ['name', 'instance'].all(key, dyn(object).metadata.?labels[?('app.kubernetes.io/' + key)].orValue('')
         == params.metadata.labels['app.kubernetes.io/' + key])
         && dyn(object).spec.?selector.matchLabels[?'app.kubernetes.io/component'].orValue('') == 'server'
+    - name: oldServers
+      expression: "request.operation != 'UPDATE' ? [] : dyn(oldObject).spec.?template.spec.containers.orValue([])"
+    - name: isRollingOut
+      expression: >-
+        request.operation == 'UPDATE' && (dyn(oldObject).status.?observedGeneration.orValue(0) != dyn(oldObject).metadata.generation
+        || [dyn(oldObject).status.?updatedReplicas.orValue(0), dyn(oldObject).status.?readyReplicas.orValue(0)]
+        .exists(pods, pods == 0 || pods < dyn(oldObject).spec.replicas))
+    # The budget has the setting too, because the StatefulSet can be deleted.
+    - name: budgetSealKey
+      expression: params.metadata.?annotations[?'usher/seal-key'].orValue('none')
     - name: oldSealKeys
       expression: >-
-        request.operation != 'UPDATE' ? [] : dyn(oldObject).spec.?template.spec.containers[?0].?env.orValue([])
-        .filter(e, e.name == 'USHER_SEAL__KEY' && !(e.?value.orValue('') in ['', 'off'])).map(e, e.value)
-    - name: keepsSealKey
+        request.operation == 'CREATE' && request.resource.group == 'apps' && request.name == '{{ $name }}'
+        ? [dyn(variables.budgetSealKey)]
+        : variables.oldServers[?0].?env.orValue([]).filter(e, e.name == 'USHER_SEAL__KEY').map(e, e.?value.orValue(''))
+    # A pod needs its earlier key once more, to start with `off` or with another kind of key.
+    - name: needsSealKey
+      expression: variables.oldSealKeys.exists(key, !(key in ['', 'none']) && (key != 'off' || variables.isRollingOut))
+    - name: needsSealFile
       expression: >-
-        dyn(object).spec.template.spec.containers.exists(c, c.?env.orValue([]).exists(e, e.name == 'USHER_SEAL__KEY')
-        && (!('file:/run/usher/seal/key' in variables.oldSealKeys)
-        || c.?volumeMounts.orValue([]).exists(m, m.mountPath.startsWith('/run/usher/seal'))))
+        'file:/run/usher/seal/key' in variables.oldSealKeys || variables.isRollingOut
+        && variables.oldServers.exists(c, c.?volumeMounts.orValue([]).exists(m, m.mountPath.startsWith('/run/usher/seal')))
+    - name: dropsSealKey
+      expression: >-
+        request.operation == 'UPDATE' && request.resource.group == 'policy'
+        ? !(variables.budgetSealKey in ['none', 'off']) && dyn(object).metadata.?annotations[?'usher/seal-key'].orValue('') == 'none'
+        : variables.needsSealKey
+        && !dyn(object).spec.template.spec.containers.exists(c, c.?env.orValue([]).exists(e, e.name == 'USHER_SEAL__KEY')
+        && (!variables.needsSealFile || c.?volumeMounts.orValue([]).exists(m, m.mountPath.startsWith('/run/usher/seal'))))
+    # A rollback brings back an old time, which is before the object's last change.
+    - name: isForcedNow
+      expression: >-
+        [dyn(object).metadata.?annotations[?'usher/forced-at'].orValue('')].all(time, time.matches('^[0-9-]{10}T[0-9:]{8}Z$')
+        && (request.operation == 'CREATE' || dyn(oldObject).metadata.?managedFields.orValue([])
+        .all(change, has(change.subresource) || string(change.time) <= time)))
   validations:
     - expression: "!(variables.restartsReadyPod && variables.hasNoSpare && !variables.isForced)"
       message: only two pods are ready, so the rollout waits for the third. If the change repairs that pod, delete it
@@ -116,12 +142,11 @@ spec:
       message: >-
         another name starts an empty cluster with new volumes; keep the name {{ $name }}.
         To move to another name, make a backup, remove the installation, and restore the backup under that name
-    - expression: >-
-        size(variables.oldSealKeys) == 0 || variables.keepsSealKey
-        || dyn(object).metadata.?annotations[?'usher/rollout'].orValue('') == 'forced'
+    - expression: "!variables.dropsSealKey || variables.isForcedNow"
       message: >-
-        this change removes the seal key, which the volumes still need. To stop sealing or use another kind of key,
-        first apply both the old key and seal.decrypt or the new key. If the volumes are not encrypted, use rollout=forced
+        this change removes the seal key, which the volumes may still need. To stop sealing or use another kind of key,
+        first apply both the old key and seal.decrypt or the new key, and wait until all pods have restarted and are ready.
+        If the volumes are not encrypted, use rollout=forced
     # Also to 0: the first rule would hold those deletions, because they look like a rollout.
     - expression: "!(variables.scalesDown && variables.replicas < 3 && variables.hasNoSpare)"
       message: only two pods are ready, so none can be removed. To stop all pods, delete the StatefulSet; its volumes stay

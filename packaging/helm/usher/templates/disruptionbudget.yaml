@@ -6,9 +6,9 @@ metadata:
   annotations:
     usher/replicas: {{ quote .Values.replicas }}
     usher/admission-policy: {{ include "usher.policy" . }}
-    {{- if eq (toString .Values.rollout) "forced" }}
-    # Frees only the pods that exist now, so that a rollback to this revision is guarded.
-    usher/forced-at: {{ dateInZone "2006-01-02T15:04:05Z" now "UTC" | quote }}
+    usher/seal-key: {{ include "usher.sealKey" (include "usher.server" . | fromYaml).spec | default "none" | quote }}
+    {{- with include "usher.forcedAt" . }}
+    {{- . | nindent 4 }}
     {{- end }}
 spec:
   maxUnavailable: 1

@@ -21,6 +21,9 @@ metadata:
   annotations:
     # A change makes Kubernetes retry a waiting rollout at once.
     usher/rollout: {{ .Values.rollout | default "guarded" }}
+    {{- with include "usher.forcedAt" . }}
+    {{- . | nindent 4 }}
+    {{- end }}
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}-peers
