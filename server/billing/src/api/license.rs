@@ -5,14 +5,16 @@ use std::collections::BTreeSet;
 use axum::extract::{FromRequestParts, State};
 use axum::http::request::Parts;
 use licensing::catalogue::LicenseStatus;
-use licensing::id::LicenseId;
+use licensing::id::{CustomerId, LicenseId, PlanId};
 use licensing::ledger::Ledger;
+use licensing::outcome::Kind;
 use serde::Serialize;
 use serde_json::Value;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, MaybeJson};
 use usher_api::http::page::Page;
 use usher_api::http::problem::ApiError;
+use usher_api::http::rejection::not_found;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::Resource;
 use usher_api::http::time::Timestamp;
@@ -32,6 +34,7 @@ use crate::one_time::payment::Payment;
 use crate::record::{LicenseSource, Record, Sale};
 use crate::stripe::client::{Form, Stripe, StripeError};
 use crate::stripe::objects;
+use crate::terms::{can_move, same_product};
 use crate::wanted::State as SubscriptionState;
 
 /// How a license is paid for, and what its customer can do.
@@ -135,8 +138,39 @@ pub(super) fn can_change(ledger: &Ledger, record: &Record) -> bool {
         && license.is_some_and(|license| license.status == LicenseStatus::Active)
 }
 
+/// Checks a license that is to be continued, and returns its ended subscription or its returned payment.
+pub(super) fn check_kept(
+    ledger: &Ledger,
+    id: LicenseId,
+    customer: CustomerId,
+    plan: PlanId,
+) -> Result<Option<String>, ApiError> {
+    let license = ledger
+        .license(id)
+        .filter(|license| license.customer == customer)
+        .ok_or_else(|| not_found(Kind::License))?;
+    if !can_move(ledger, license.plan, plan) {
+        let reason = if same_product(ledger, license.plan, plan) {
+            "it has another kind of seat, or is a trial without an account"
+        } else {
+            "it is for another product"
+        };
+        return Err(ApiError::field(
+            "license_id",
+            format!("{reason}; leave it out to get a new license"),
+        ));
+    }
+    if !can_buy(ledger, id) {
+        return Err(conflict(
+            "This license is still running, suspended or revoked. Change its subscription, or buy a new license.",
+        ));
+    }
+    let subscription = Record::of_license(ledger, id).map(|record| record.id);
+    Ok(subscription.or_else(|| Some(Payment::of_license(ledger, id)?.id)))
+}
+
 /// A purchase must not pay for a blocked license, nor replace paid time or the terms that the vendor issued.
-pub(super) fn can_buy(ledger: &Ledger, id: LicenseId) -> bool {
+fn can_buy(ledger: &Ledger, id: LicenseId) -> bool {
     let Some(license) = ledger
         .license(id)
         .filter(|license| license.status == LicenseStatus::Active)

@@ -7,6 +7,7 @@ mod change;
 mod check;
 mod checkout;
 mod claim;
+mod completion;
 mod connection;
 mod credit;
 mod customer_sales;
@@ -55,7 +56,7 @@ pub fn routes() -> OpenApiRouter<BillingApi> {
         .routes(routes!(offers::get_offer, offers::set_offer))
         .routes(routes!(webhook::receive_stripe_event))
         .routes(routes!(purchases::start_purchase))
-        .routes(routes!(purchases::complete_purchase))
+        .routes(routes!(completion::complete_purchase))
         .routes(routes!(guests::start_guest_purchase))
         .routes(routes!(guests::start_test_purchase))
         .routes(routes!(guests::complete_guest_purchase))

@@ -10,9 +10,9 @@ use usher_api::http::rejection::not_found;
 use usher_licenses::licenses::dates::calendar_days;
 
 use super::connection::conflict;
+use super::license::check_kept;
 use super::owner::Extensible;
 use super::purchase_body::NewPurchase;
-use super::purchases::check_kept;
 use crate::offer::Offer;
 use crate::one_time::order::{Buys, Order};
 

@@ -1,19 +1,16 @@
-//! Purchases: free, on Stripe's payment page, or by invoice.
+//! Starts a purchase: free, on Stripe's payment page, or by invoice.
 
 use std::sync::Arc;
 
 use axum::extract::State;
 use licensing::id;
 use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
 use usher_api::auth::caller::Caller;
 use usher_api::clocks::today_is_unknown;
 use usher_api::http::code::Code;
-use usher_api::http::extract::{InPath, Json, MaybeJson};
+use usher_api::http::extract::Json;
 use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;
-use usher_api::http::rejection::not_found;
-use usher_api::http::request_body::Nothing;
 use usher_api::http::resource::Resource;
 use usher_licenses::catalogue::archive::require_current;
 use usher_node::documents::{Stored, Transaction};
@@ -22,7 +19,7 @@ use usher_people::sign_up;
 use super::account::{Account, Order, buyer, member, note, note_step};
 use super::checkout::Checkout;
 use super::connection::conflict;
-use super::license::can_buy;
+use super::license::check_kept;
 use super::order::{choice, chosen_price, quantity};
 use super::prices::require_sellable;
 use super::purchase_body::{NewPurchase, Purchase};
@@ -31,16 +28,12 @@ use super::subscriptions::has_subscription;
 use super::{credit, one_time, payments};
 use crate::free;
 use crate::offer::{Offer, OfferKind, SEATS_MAX};
-use crate::one_time::order::{Buys, was_placed};
-use crate::one_time::payment::Payment;
+use crate::one_time::order::Buys;
 use crate::price::Price;
 use crate::record::{DEBIT_MAX, Record};
 use crate::settings::Settings;
 use crate::stripe::client::{Form, Stripe, StripeError};
-use crate::stripe::objects::{
-    CLUSTER, CUSTOMER, CheckoutSession, Created, Customer, LICENSE, REPLACES, TERMS_ACCEPTED,
-};
-use crate::terms::{can_move, same_product};
+use crate::stripe::objects::{CLUSTER, CUSTOMER, Created, Customer, LICENSE, REPLACES, TERMS_ACCEPTED};
 use crate::wanted::State as SubscriptionState;
 
 /// Buy a plan. Free plans, trials and purchases by invoice are complete at once; otherwise send the buyer to Stripe.
@@ -416,91 +409,4 @@ impl Buying {
             .maybe(&format!("{name}[{LICENSE}]"), license)
             .maybe(&format!("{name}[{REPLACES}]"), replaces.transpose()?.flatten()))
     }
-}
-
-/// Checks a license that is to be continued, and returns its ended subscription or its returned payment.
-pub(super) fn check_kept(
-    ledger: &Ledger,
-    id: id::LicenseId,
-    customer: id::CustomerId,
-    plan: id::PlanId,
-) -> Result<Option<String>, ApiError> {
-    let license = ledger
-        .license(id)
-        .filter(|license| license.customer == customer)
-        .ok_or_else(|| not_found(Kind::License))?;
-    if !can_move(ledger, license.plan, plan) {
-        let reason = if same_product(ledger, license.plan, plan) {
-            "it has another kind of seat, or is a trial without an account"
-        } else {
-            "it is for another product"
-        };
-        return Err(ApiError::field(
-            "license_id",
-            format!("{reason}; leave it out to get a new license"),
-        ));
-    }
-    if !can_buy(ledger, id) {
-        return Err(conflict(
-            "This license is still running, suspended or revoked. Change its subscription, or buy a new license.",
-        ));
-    }
-    let subscription = Record::of_license(ledger, id).map(|record| record.id);
-    Ok(subscription.or_else(|| Some(Payment::of_license(ledger, id)?.id)))
-}
-
-/// Get the license of a purchase without waiting for Stripe's webhook. Repeat the call while the purchase is `pending`.
-#[utoipa::path(
-    post, path = "/billing/purchases/{id}/complete", tag = "billing", security(("api_token" = [])),
-    params(("id" = String, Path, description = "The purchase's id.")),
-    responses((status = 200, description = "The purchase.", body = Purchase)),
-    extensions(("x-errors" = json!([
-        "LICENSE_NOT_FOUND", "NOT_FOUND", "ALREADY_EXISTS", "STRIPE_UNAVAILABLE", "STRIPE_REFUSED",
-    ]))),
-)]
-pub(crate) async fn complete_purchase(
-    State(api): State<BillingApi>,
-    caller: Caller,
-    InPath(id): InPath,
-    _: MaybeJson<Nothing>,
-) -> Result<Resource<Purchase>, ApiError> {
-    let missing = || {
-        ApiError::new(
-            Code::NotFound,
-            "You have no purchase with this id. Sign in as the buyer.",
-        )
-    };
-    let check = |buyer: Option<id::CustomerId>| buyer.filter(|buyer| caller.sees(*buyer)).ok_or_else(missing);
-    if !(id.starts_with("cs_") || id.starts_with("sub_")) {
-        return Err(missing());
-    }
-    let stripe = api.stripe_for_sales(&caller)?;
-    let subscription = if let Some(record) = api.cluster().ledger(|ledger| Record::of(ledger, &id)) {
-        check(record.value.customer)?;
-        record.value.id
-    } else {
-        let session: CheckoutSession = match stripe.get("checkout/sessions", &id).await {
-            Err(StripeError::Missing(_)) => return Err(missing()),
-            other => other?,
-        };
-        check(session.client_reference_id.as_deref().and_then(|id| id.parse().ok()))?;
-        if api.cluster().ledger(|ledger| was_placed(ledger, &session)) {
-            let payment = api.billing().sync_payment(&stripe, &id).await?;
-            check(Some(payment.order.customer))?;
-            if let Some(license) = payment.license {
-                note(&api, &caller, "show_license_key", &license.to_string(), b"").await?;
-            }
-            return Ok(Resource::plain(Purchase::of_payment(&api, payment)));
-        }
-        match session.subscription {
-            Some(subscription) => subscription,
-            None => return Ok(Resource::plain(Purchase::unpaid(session))),
-        }
-    };
-    let record = api.billing().sync(&stripe, &subscription).await?;
-    check(record.customer)?;
-    if let Some(license) = record.license {
-        note(&api, &caller, "show_license_key", &license.to_string(), b"").await?;
-    }
-    Ok(Resource::plain(Purchase::of(&api, id, &record)))
 }
