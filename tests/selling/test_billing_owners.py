@@ -146,6 +146,7 @@ def test_payments_are_listed_from_the_newest_on(vendor: Vendor, stripe: Stripe) 
     first = vendor.usher.must("GET", "/billing/payments?limit=3")
     rest = vendor.usher.must("GET", f"/billing/payments?cursor={first['next_cursor']}")
     assert [each["id"] for each in first["items"] + rest["items"]] == bought[::-1] and rest["next_cursor"] is None
+    assert vendor.usher.call("GET", f"/billing/payments?cursor=doc_{'0' * 26}").status == 400
 
 
 def test_unlimited_seats_are_one_pack(vendor: Vendor) -> None:

@@ -211,16 +211,16 @@ pub(crate) async fn list_payments(
     caller: Caller,
     Query(query): Query<PaymentQuery>,
 ) -> Result<Resource<Page<PaymentView>>, ApiError> {
-    let after: Option<DocumentId> = read_cursor(query.cursor.as_deref(), |text| text.parse().ok())?;
+    // The cursor of this list is only the id, as in earlier releases.
+    let position = read_cursor(query.cursor.as_deref(), |text| {
+        let id: DocumentId = text.parse().ok()?;
+        let last = api.cluster().ledger(|ledger| documents::get::<Payment>(ledger, id))?;
+        Some(format!("{}.{id}", last.value.paid_at.ms()))
+    })?;
     let asked = query.customer.map(|Id(customer)| customer);
     if asked.is_some_and(|asked| !caller.sees(asked)) {
         return Ok(Resource::plain(Page::whole(Vec::new())));
     }
-    // The cursor of this list is only the id, as in earlier releases.
-    let position = after.map(|id| {
-        let last = api.cluster().ledger(|ledger| documents::get::<Payment>(ledger, id));
-        format!("{}.{id}", last.map_or(0, |last| last.value.paid_at.ms()))
-    });
     let wanted = of_mode(&api, caller.customer().or(asked));
     let view = |row: Stored<Payment>| api.cluster().ledger(|ledger| PaymentView::of(ledger, row.value));
     let mut page = newest_first(
