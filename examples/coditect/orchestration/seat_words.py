@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 
 from usher_client import (
+    ConnectionFailed,
     Explained,
     LicenseExpired,
     LicenseInfo,
@@ -111,7 +112,7 @@ def grace(
 
 def _is_setup_fault(cause: UsherError) -> bool:
     """Whether waiting does not help. A refused certificate is retryable while another server is only down."""
-    return not cause.retryable or cause.reason == "certificate"
+    return not cause.retryable or (isinstance(cause, ConnectionFailed) and cause.reason == "certificate")
 
 
 def refused(error: UsherError, environment: Mapping[str, str]) -> str:
