@@ -117,7 +117,8 @@ def test_a_relay_that_accepts_only_its_own_domain_is_reported(
     open_relay.policy = lambda step, to: refusals.get(to, "REJECT") if step == "RCPT" else None
     invite(usher, ANN)
     assert attempted(usher, ANN)["state"] == "queued"
-    assert "5.7.1" in health(usher, "failing")["error"]
+    error = health(usher, "failing")["error"]
+    assert "5.7.1" in error and "unless it blocks only these, check the login" in error
 
 
 def test_a_sandbox_stays_reported_although_a_test_arrives(usher: OneNode, server: Postfix, binary: Path) -> None:

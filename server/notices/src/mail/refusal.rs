@@ -85,6 +85,16 @@ impl Refusal {
         Failure::Outage(format!("{advice}: {self}"))
     }
 
+    /// The result if a test address was refused too. A missed warning would lose the keys of all buyers.
+    pub(super) fn of_either(&self) -> Failure {
+        if self.is_temporary() {
+            return self.of_sender();
+        }
+        Failure::Outage(format!(
+            "the SMTP server refused a recipient and a test address; unless it blocks only these, check the login: {self}"
+        ))
+    }
+
     const fn is_temporary(&self) -> bool {
         self.code < 500
     }

@@ -160,7 +160,7 @@ async fn announce(
     Err(if other.is_ok() {
         refusal.of_recipient()
     } else {
-        refusal.of_sender()
+        refusal.of_either()
     })
 }
 
