@@ -281,6 +281,11 @@ async fn a_mistyped_key_is_distinguished_from_an_unknown_one() {
     let problem = server.acquire(&mistyped, LAPTOP).await.problem(400, "INVALID_REQUEST");
     assert_eq!(problem["errors"][0]["field"], "license_key");
     assert!(text(&problem["errors"][0]["problem"]).contains("mistyped"), "{problem}");
+    for between in ["", " ", "\n"] {
+        let twice = [&*sold.key; 2].join(between);
+        let problem = server.acquire(&twice, LAPTOP).await.problem(400, "INVALID_REQUEST");
+        assert!(text(&problem["errors"][0]["problem"]).contains("twice"), "{problem}");
+    }
 }
 
 #[tokio::test]

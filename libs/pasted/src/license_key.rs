@@ -87,6 +87,14 @@ impl LicenseKey {
         Ok(Self(key))
     }
 
+    /// Whether a text is one of usher's keys twice, as after pasting it again.
+    pub fn is_doubled(text: &str) -> bool {
+        letters(&one_line(text)).is_some_and(|letters| {
+            let (first, second) = letters.split_at(letters.len() / 2);
+            first == second && own(first).is_some()
+        })
+    }
+
     /// The full key. Not `Display`, so that the secret does not get into a log line.
     pub fn reveal(&self) -> &str {
         &self.0

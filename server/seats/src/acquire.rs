@@ -399,6 +399,9 @@ fn unknown(api: &Api, key: &str) -> ApiError {
     let Err(fault) = LicenseKey::parse(key) else {
         return not_found(Kind::License);
     };
+    if LicenseKey::is_doubled(key) {
+        return ApiError::field("license_key", "this is the same key twice; paste it once");
+    }
     let (prefix, body) = key.split_once('-').unwrap_or((key, ""));
     let is_cut_off =
         body.split('-').all(|group| group.len() <= 5) && body.rsplit('-').skip(1).all(|group| group.len() == 5);
