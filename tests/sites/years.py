@@ -112,7 +112,9 @@ def test_a_site_is_off_across_the_end_of_its_grant(world: World) -> None:
 
 
 def test_a_site_with_a_wrong_clock_is_named_as_the_cause(world: World) -> None:
-    site, key = site_of(world)
+    short = {"product": "cam", "plan": "pro", "seats": 1}
+    short["expires_at"] = datetime.fromtimestamp(time.time() + 33 * DAY, UTC).isoformat()
+    site, key = site_of(world, licenses=[*TERMS["licenses"], short])
     calendar = Calendar(site, world.offline)
     calendar.clocks[world.offline, 1].set(20 * 60)
     cross_the_gap(world, site)
@@ -126,6 +128,7 @@ def test_a_site_with_a_wrong_clock_is_named_as_the_cause(world: World) -> None:
     calendar.pass_while_off(3_600)
     refusal = says(site, "grant renew", "No request was made")
     assert "--allow" in refusal and "license extend" not in refusal
+    says(site, "status", "That is by the cluster clock, which is ahead")
     site.nodes[1].stop()
     cluster = site.usher("key show")["cluster"]
     assert "--allow" in site.said(f"cluster recover --clock --today {calendar.today} --confirm {cluster}")

@@ -35,6 +35,16 @@ pub fn needs_confirmation(status: &ClusterStatus) -> bool {
     behind(status) > STEP_UNPROVEN_MAX
 }
 
+/// A sentence for warnings about an end, if the later clock, which has judged it, may be wrong.
+pub fn doubt(status: &ClusterStatus) -> Option<&'static str> {
+    if needs_confirmation(status) {
+        Some("That is by the system clocks: first check that they show the true date.")
+    } else {
+        (ahead(status) > AHEAD_MAX)
+            .then_some("That is by the cluster clock, which is ahead: first follow the advice on it.")
+    }
+}
+
 /// What is wrong, and what to do.
 pub fn notice(status: &ClusterStatus, is_site: bool) -> Option<String> {
     let (cluster, system) = (Timestamp(status.at), Timestamp(status.system_time?));

@@ -61,13 +61,10 @@ pub(crate) fn all(ledger: &Ledger, nodes: &[Certificates], status: &ClusterStatu
     ends.extend(grant);
     ends.extend(of_tokens(ledger, now));
     ends.sort_by_key(|end| end.at.0);
-    let warnings = ends.iter_mut().filter_map(|end| end.warning.as_mut());
-    for warning in warnings.filter(|_| clocks::needs_confirmation(status)) {
-        *warning = warning.replacen(
-            ". ",
-            ". That is by the system clocks: first check that they show the true date. ",
-            1,
-        );
+    if let Some(doubt) = clocks::doubt(status) {
+        for warning in ends.iter_mut().filter_map(|end| end.warning.as_mut()) {
+            *warning = warning.replacen(". ", &format!(". {doubt} "), 1);
+        }
     }
     ends
 }

@@ -283,7 +283,10 @@ fn notices(api: &Api) -> Vec<String> {
         let epoch = ledger.epoch()?;
         let from = Timestamp(epoch.continues_from);
         let advice = match epoch.cause.set_back_to() {
-            Some(_) => format!("The cluster clock was set back from {from}. Check the dates that were set while it was wrong."),
+            Some(_) => format!(
+                "The cluster clock was set back from {from}. Check the dates that were set while it was wrong: `usher audit \
+                 list --event changed` shows those changes with the wrong date."
+            ),
             None => format!(
                 "The cluster was restored or recovered from its state at {from}. Repeat the changes that were made after that."
             ),
