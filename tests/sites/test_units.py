@@ -46,6 +46,12 @@ def test_pools_divide_the_granted_units_and_shrink_with_them(world: World) -> No
     assert acquire(site, large["license_key"], "c", cores=8) == {"cores": 8}
     assert acquire(site, large["license_key"], "b", cores=1) == "UNIT_LIMIT_REACHED"
 
+    other = next(one["id"] for one in site.usher("grant status")["pools"] if one["name"] == "Small")
+    site.usher(f"license units {large['id']} --set cores=9")
+    assert "Other pools still use 3 of this pool's 7 cores" in site.said(f"license units {other} --set cores=7")
+    assert "Other pools" not in site.said(f"license units {other} --set cores=4")
+    site.usher(f"license units {large['id']} --set cores=12")
+
     assert "unit_limit_reached (cores)" in site.run("usher refusal list")
     assert "8 cores, project =wing" in site.run("usher audit list --event charged")
     usage = " ".join(site.run(f"usher license usage {large['id']}").split())

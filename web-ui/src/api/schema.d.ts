@@ -5575,7 +5575,7 @@ export interface components {
                 [key: string]: components["schemas"]["CountedFeature"];
             };
             default_use?: components["schemas"]["Counts"] | null;
-            /** @description What that site lacks of the license, and when it gets it. Missing if there is nothing to say. */
+            /** @description What that site, or at a site this pool, lacks of the license, and when it gets it. Missing if there is nothing to say. */
             site_notices?: string[];
             /** @description Its seats first, then its units by name. */
             units: components["schemas"]["UnitLevel"][];

@@ -49,8 +49,9 @@ export function Units({ license }: { license: License }) {
   return (
     <Panel title={license.units ? 'Units' : 'Seats'} actions={actions}>
       <QueryResult query={query}>
-        {({ counted_features, default_use }) => (
+        {({ counted_features, default_use, site_notices }) => (
           <div className="unit-levels">
+            {site_notices && !license.at_site && <Text size="sm">{site_notices.join(' ')}</Text>}
             {search}
             {shown.map((level) => (
               <Level key={level.unit} license={license} level={level} mayEnd={maySell} />

@@ -39,7 +39,7 @@ pub(super) struct LicenseUnits {
     /// `true` if the license is granted to a site. Only the site then knows what is in use. Missing otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
     at_site: Option<bool>,
-    /// What that site lacks of the license, and when it gets it. Missing if there is nothing to say.
+    /// What that site, or at a site this pool, lacks of the license, and when it gets it. Missing if there is nothing to say.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     site_notices: Vec<String>,
@@ -80,7 +80,7 @@ pub(super) struct Addition {
     until: Timestamp,
 }
 
-fn view(ledger: &Ledger, id: LicenseId, site_notices: Vec<String>) -> Option<Resource<LicenseUnits>> {
+fn view(ledger: &Ledger, id: LicenseId, mut site_notices: Vec<String>) -> Option<Resource<LicenseUnits>> {
     let (license, none) = (ledger.license(id)?, UnitTerms::default());
     let (terms, row) = (ledger.unit_terms_of(id).unwrap_or(&none), ledger.current_units(id));
     let (seats, only_here) = (ledger.seat_limit(license)?.regular, ledger.own_units(id));
@@ -111,14 +111,26 @@ fn view(ledger: &Ledger, id: LicenseId, site_notices: Vec<String>) -> Option<Res
                 .collect(),
         }
     };
+    let levels = ledger.levels(id);
+    site_notices.extend(levels.iter().filter_map(|level| in_other_pools(ledger, id, level)));
     let units = LicenseUnits {
-        units: ledger.levels(id).into_iter().map(shown).collect(),
+        units: levels.into_iter().map(shown).collect(),
         counted_features: counted_features(terms),
         default_use: terms.default_use.clone().map(CountsBody),
         at_site: ledger.is_at_site(id).then_some(true),
         site_notices,
     };
     Some(Resource::at_version(units, license.version))
+}
+
+/// Why a site's pool has less of a unit than it was given.
+fn in_other_pools(ledger: &Ledger, pool: LicenseId, (counter, level): &(Counter, Level)) -> Option<String> {
+    let Counter::Unit(unit) = counter else { return None };
+    let given = ledger.pooled_units(pool, unit);
+    let missing = given.saturating_sub(level.amount);
+    (missing > 0 && ledger.site().is_some()).then(|| {
+        format!("Other pools still use {missing} of this pool's {given} {unit}. It gets them when those sessions end.")
+    })
 }
 
 fn shown(api: &Api, caller: &Caller, license: LicenseId) -> Result<Resource<LicenseUnits>, ApiError> {
