@@ -249,6 +249,8 @@ fn a_permit_stays_while_a_restore_lacks_its_change_of_plan() {
     };
     let acquire = json!({"license_key": dev.fact("license_key"), "hardware_id": "one-laptop"});
     let permit = call(&dev, "/api/v1/licenses/acquire", acquire)["permit"].clone();
+    let moved_back = dev.usher(&change.replace("desk", "pro")).expect_code(0).err;
+    assert!(moved_back.contains("Activations ended: 1."), "{moved_back}");
     drop(dev);
 
     fs::rename(place.path("data"), place.path("lost")).unwrap();

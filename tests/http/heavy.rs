@@ -219,6 +219,39 @@ async fn a_customers_token_pays_for_rules_by_their_size_and_equal_rules_store_no
 }
 
 #[tokio::test]
+async fn a_customer_sends_one_large_body_at_a_time() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({})).await;
+    let token = json!({"name": "first", "scope": "member-admin", "customer": sold.customer});
+    let token = text(&server.post("/tokens", token).await.expect(201)["token"]);
+    let customer = server.as_customer(&sold).await;
+    let (translate, file) = (
+        format!("/licenses/{}/rules/translate", sold.license),
+        json!({"file": "GROUP g a"}),
+    );
+
+    let mut first = TcpStream::connect(server.server.api_address()).await.unwrap();
+    let head = format!(
+        "POST /api/v1{translate} HTTP/1.1\r\nhost: usher\r\nauthorization: Bearer {token}\r\n\
+         content-type: application/json\r\ncontent-length: 65000\r\nexpect: 100-continue\r\n\r\n"
+    );
+    first.write_all(head.as_bytes()).await.unwrap();
+    let mut status = [0; 12];
+    first.read_exact(&mut status).await.unwrap();
+    assert_eq!(&status, b"HTTP/1.1 100");
+
+    let mut second = Box::pin(customer("POST", "rules/translate", file.clone()));
+    assert!(
+        tokio::time::timeout(Duration::from_millis(500), &mut second)
+            .await
+            .is_err()
+    );
+    server.post(&translate, file).await.expect(200);
+    drop(first);
+    second.await.expect(200);
+}
+
+#[tokio::test]
 async fn checks_beyond_the_budget_of_one_activation_get_429_and_others_go_on() {
     let server = TestServer::start().await;
     let sold = server.sell(json!({"seats": 2, "seat": "activation"})).await;

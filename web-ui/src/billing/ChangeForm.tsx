@@ -2,17 +2,18 @@
 import { NativeSelect, NumberInput, Text } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useQuery } from '@tanstack/react-query';
-import { billing, type Offer, type Price, type Subscription } from '../api/billing';
+import { billing, type Subscription } from '../api/billing';
 import { api, type Problem, type Schemas } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraftValue } from '../drafts';
-import { money, perPeriod, priceText } from '../format/price';
+import { money, perPeriod } from '../format/price';
 import { quantity } from '../format/refusal';
 import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { QueryResult } from '../ui/QueryResult';
 import { AmountList } from './AmountList';
+import { priceChoices } from './priceChoices';
 
 type Preview = Schemas['ChangePreview'];
 
@@ -22,26 +23,8 @@ interface Props {
   onClose: () => void;
 }
 
-/** The current price, which may no longer be on offer, and those that can replace it. */
-function choicesOf(offers: Offer[], { license, subscription: { price: current, by_invoice } }: Props) {
-  const choice = (plan: string, price: Price, offer?: Offer) => ({
-    value: price.id,
-    label: `${plan}: ${priceText(price)} for ${price.whole_plan ? 'the whole plan' : price.tiers ? 'a single seat' : 'each seat'}`,
-    offer,
-    price,
-  });
-  const fits = (price: Price) => price.currency === current?.currency && price.id !== current.id;
-  const others = offers
-    .filter(({ kind, seat }) => kind !== 'one_time' && seat === license.seat)
-    .filter(({ product_id, kind }) => product_id === license.product.id && (!by_invoice || kind === 'invoice'))
-    .flatMap((offer) => offer.prices.filter(fits).map((price) => choice(offer.plan_name, price, offer)));
-  const own = offers.find(({ plan_id }) => plan_id === license.plan.id);
-  return current ? [choice(license.plan.name, current, own), ...others] : [];
-}
-
-export function ChangeForm(props: Props) {
-  const { license, subscription, onClose } = props;
-  const choices = choicesOf(useQuery(billing.offers).data?.items ?? [], props);
+export function ChangeForm({ license, subscription, onClose }: Props) {
+  const choices = priceChoices(useQuery(billing.offers).data?.items ?? [], license, subscription);
   const [values, setValues] = useDraftValue({ seats: subscription.seats, price: subscription.price?.id });
   const [settled] = useDebouncedValue(values, 300);
   const { offer: chosen, price } = choices.find(({ value }) => value === values.price) ?? {};
