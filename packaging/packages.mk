@@ -59,6 +59,7 @@ packaged-binary: $(if $(BINARY),web-ui/node_modules/.installed,web-docs)
 
 # With ONLY, it leaves out the pods and the simulation.
 install-test: root-user bundle ## Install the packages in containers as docs/operate/install.md says; needs root: BINARY=file ONLY=name
+	@$(NEED) $(C_TEST_PACKAGES) git=git
 	$(PACKAGES_PYTHON) -m pytest --verbose tests/install --downloads=$(TARGET)/install-test -k '$(ONLY)'
 	$(if $(ONLY),,$(MAKE) --no-print-directory one-server-test)
 	$(if $(ONLY),,$(MAKE) --no-print-directory --assume-old=build pods-test USHER=$(PACKAGED) PODS_IMAGE=$(CURDIR)/$(PACKAGE_IMAGE))

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import contextlib
-import json
-import os
 import re
-import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+from development import Command, online_and_offline, start
 from manual import NODES, block
 from shell import sh
 from usher_kit import podman
@@ -35,34 +33,16 @@ class Application:
         (self.folder / "hosts").write_text(podman.run("container", "inspect", "--format", template, *NODES) + "\n")
         with_names = ["unshare", "--mount", "sh", "-c", 'mount --bind hosts /etc/hosts && exec "$@"', "-"]
         program = block("import usher_client", {"CODITECT-…": key}) + HOLD_UNTIL_END_OF_INPUT
-        with self._start(*with_names, self._python, "-uc", program) as process:
+        with start([*with_names, self._python, "-uc", program], self.folder) as process:
             assert "'gpu': True" in process.stdout.readline()
             yield
         assert process.returncode == 0, "the application lost its seat"
 
     def check_with_development_server(self, usher: Path) -> None:
-        """Acquires and releases a seat of `usher server --dev`."""
-        listen = [f"USHER_{section}__LISTEN=127.0.0.1:0" for section in ("API", "PEER", "OPS")]
-        with self._start("env", *listen, usher, "server", "--dev", "-o", "json") as server:
-            try:
-                facts = _first_json(server.stdout)
-                arguments = f"{facts['license_key']!r}, url={facts['url']!r}, root={facts['root_file']!r}"
-                program = f"import usher_client\nwith usher_client.seat({arguments}) as seat: print(seat.state.name)"
-                with self._start(self._python, "-c", program) as client:
-                    assert client.stdout.read() == "ACTIVE\n"
-            finally:
-                server.terminate()
+        """Holds a seat of `usher server --dev`, and starts again after the server has stopped."""
 
-    def _start(self, *command: str | Path) -> subprocess.Popen[str]:
-        environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder)}
-        pipe = subprocess.PIPE
-        return subprocess.Popen(command, cwd=self.folder, env=environment, stdin=pipe, stdout=pipe, text=True)
+        def program(product_file: str, key: str) -> Command:
+            seat = f"usher_client.seat({key!r}, product_file={product_file!r})"
+            return [self._python, "-c", f"import usher_client\nwith {seat} as seat: print(seat.state.name)"]
 
-
-def _first_json(lines: Iterator[str]) -> dict[str, str]:
-    text = ""
-    for line in lines:
-        text += line
-        with contextlib.suppress(ValueError):
-            return json.loads(text)
-    raise RuntimeError(f"the server has ended: {text}")
+        assert online_and_offline(usher, self.folder, program) == ["ACTIVE", "DEGRADED"]

@@ -1,11 +1,15 @@
-"""The SDK from its sources. The other tests use the wheel."""
+"""The SDKs for Python, C++ and Rust, installed outside the checkout. `make sdk-bindings` installs the others."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from application import Application
-from manual import REPOSITORY, block
+from development import Command, online_and_offline
+from manual import REPOSITORY, ROOT, block
+from shell import sh
+from usher_kit.manual import blocks
 
 
 def test_the_last_commit_acquires_a_seat(usher: Path, tmp_path: Path) -> None:
@@ -14,3 +18,37 @@ def test_the_last_commit_acquires_a_seat(usher: Path, tmp_path: Path) -> None:
 
 def test_the_sdist_acquires_a_seat(usher: Path, dist: Path, tmp_path: Path) -> None:
     Application(tmp_path, "pip install ./usher_client-*.tar.gz", dist).check_with_development_server(usher)
+
+
+def test_the_wheel_acquires_a_seat(usher: Path, dist: Path, tmp_path: Path) -> None:
+    Application(tmp_path, block("pip install ./"), dist).check_with_development_server(usher)
+
+
+def of_readme(sdk: str, language: str) -> str:
+    return next(one.text for one in blocks(f"sdk/{sdk}/README.md") if one.language == language)
+
+
+def test_the_archive_for_c_acquires_a_seat(usher: Path, dist: Path, tmp_path: Path) -> None:
+    archive = next(dist.glob("usher-c-*-linux-x64.tar.gz"), None) or pytest.skip("PLATFORMS lacks linux-x64")
+
+    def build(product_file: str, key: str) -> Command:
+        (tmp_path / "main.cpp").write_text(of_readme("c", "cpp").replace("{…}", product_file).replace("STUDIO-…", key))
+        (tmp_path / "CMakeLists.txt").write_text(of_readme("c", "cmake"))
+        sh(f"tar -xf '{archive}' && cmake -B build -DCMAKE_PREFIX_PATH=$(echo $PWD/usher-c-*)", tmp_path)
+        sh("MAKEFLAGS= cmake --build build", tmp_path)
+        return [tmp_path / "build/studio"]
+
+    assert online_and_offline(usher, tmp_path, build) == ["GPU", "GPU"]
+
+
+def test_the_crate_acquires_a_seat(usher: Path, tmp_path: Path) -> None:
+    def build(product_file: str, key: str) -> Command:
+        dependency = of_readme("rust", "toml").replace("file:///path/to/usher", ROOT.as_uri())
+        (tmp_path / "Cargo.toml").write_text(f'[package]\nname = "studio"\nedition = "2024"\n{dependency}')
+        source = of_readme("rust", "rust,no_run").replace("{…}", product_file).replace("STUDIO-…", key)
+        (tmp_path / "src").mkdir()
+        (tmp_path / "src/main.rs").write_text(source)
+        sh("cargo build --target-dir target", tmp_path, timeout=1800)
+        return [tmp_path / "target/debug/studio"]
+
+    assert online_and_offline(usher, tmp_path, build) == ["GPU", "GPU"]

@@ -1,0 +1,48 @@
+"""Tries an installed SDK with `usher server --dev`."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import subprocess
+from collections.abc import Callable, Iterable, Sequence
+from pathlib import Path
+
+Command = Sequence[str | Path]
+
+
+def start(command: Command, home: Path) -> subprocess.Popen[str]:
+    """Starts a program as a new user."""
+    environment = {"PATH": os.environ["PATH"], "HOME": str(home)}
+    pipe = subprocess.PIPE
+    return subprocess.Popen(command, cwd=home, env=environment, stdin=pipe, stdout=pipe, text=True)
+
+
+def online_and_offline(usher: Path, home: Path, build: Callable[[str, str], Command]) -> list[str]:
+    """What a program prints while the server runs, and after it has stopped. `build` takes product file and key."""
+
+    def output(command: Command) -> str:
+        with start(command, home) as program:
+            printed = program.communicate()[0]
+        assert program.returncode == 0
+        return printed.strip()
+
+    listen = ["--api-listen=127.0.0.1:0", "--ops-listen=127.0.0.1:0"]
+    with start([usher, "server", "--dev", "--output=json", *listen], home) as server:
+        try:
+            facts = _first_json(server.stdout)
+            command = build(Path(facts["product_file"]).read_text(), facts["license_key"])
+            online = output(command)
+        finally:
+            server.terminate()
+    return [online, output(command)]
+
+
+def _first_json(lines: Iterable[str]) -> dict[str, str]:
+    text = ""
+    for line in lines:
+        text += line
+        with contextlib.suppress(ValueError):
+            return json.loads(text)
+    raise RuntimeError(f"the server has ended: {text}")
