@@ -112,7 +112,7 @@ internal sealed class Driver : IProgress<int>
             case "doctor":
                 var found = await Doctor.RunAsync(options);
                 var findings = found.Findings.Select(one =>
-                    Of(("check", one.Check), ("verdict", Written(one.Verdict)), ("detail", one.Detail)));
+                    Of(("check", one.Check), ("verdict", Written(one.Verdict)), ("detail", one.Detail), ("remedy", one.Remedy)));
                 return Of(("ok", found.IsOk), ("findings", findings));
             case "login":
                 login = await Login.StartAsync(options);

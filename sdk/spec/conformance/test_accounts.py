@@ -187,4 +187,6 @@ def test_an_account_without_a_home_is_warned(
     del machine.options["state_dir"]
     homeless = Sdk(sdk.name, f"unshare --map-user=54321 env -u HOME -u XDG_STATE_HOME {sdk.command}")
     (warning,) = machine.run(homeless, license_key=activating.license_key).acquire().seat["warnings"]
-    assert ("FAKE_USHER_STATE_DIR" in warning, "FAKE_USHER_STATE_DIR" in capfd.readouterr().err) == (True, True)
+    assert "FAKE_USHER_STATE_DIR" in warning
+    # The C library prints nothing.
+    assert ("FAKE_USHER_STATE_DIR" in capfd.readouterr().err) == (sdk.name in ("python", "rust"))

@@ -54,19 +54,24 @@ def test_a_check_in_the_same_second_counts(sdk: Sdk, machine: Machine, vendor: V
 
 
 def test_a_start_checks_unless_one_has_just_tried(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
-    def checks(**options: object) -> bool:
+    def expect(checks: bool, **options: object) -> None:
         activating.requests.clear()
         program = machine.run(sdk).set(**options).acquire()
         program.events(1)
-        # No further event comes. The wait gives a check the time to arrive.
+        if checks:
+            until(lambda: bodies(activating, "check"), "the check")
+        # No further event comes. The wait gives a check the time to arrive, or to be answered.
         program.do("event", 0.3)
         machine.crash()
-        return bool(bodies(activating, "check"))
+        assert bool(bodies(activating, "check")) == checks
 
     activating.refuse("INTERNAL", "check")
-    assert [checks(), checks()] == [False, False]
+    expect(False)
+    expect(False)
     machine.advance(601)
-    assert [checks(), checks(), checks(product="coditect", keep_key="true")] == [True, False, True]
+    expect(True)
+    expect(False)
+    expect(True, product="coditect", keep_key="true")
 
 
 def test_a_replayed_answer_does_not_restart_the_offline_time(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:

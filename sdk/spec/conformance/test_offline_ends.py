@@ -40,5 +40,6 @@ def test_a_start_after_the_end_of_the_license_asks_for_a_renewal(
     with server.cut_off():
         error = machine.run_offline(sdk).error("acquire")
     ended = f"The license ended on {time.strftime('%Y-%m-%d', time.gmtime(end))}."
-    assert (error["code"], error["message"].endswith(ended)) == ("CONNECTION_FAILED", True)
+    # In some languages, the remedy follows in the message.
+    assert (error["code"], error["message"].count(ended)) == ("CONNECTION_FAILED", 1)
     assert error["user_message"].startswith(f"{ended} Renew the license")

@@ -29,6 +29,7 @@ for path in /*; do
     fi
 done
 mkdir {root}/etc && cp -a /etc/alternatives /etc/ld.so.cache {root}/etc
+[ ! -d /etc/mono ] || cp -a /etc/mono {root}/etc
 echo 3d1219c7c4c5404aaa1f6d2a48adfda{number} > {root}/etc/machine-id
 exec chroot {root} "$@"
 """

@@ -205,7 +205,7 @@ final class Driver {
       return value.toString().toLowerCase(Locale.ROOT);
     } else if (value instanceof Finding) {
       Finding one = (Finding) value;
-      return of("check", one.check(), "verdict", one.verdict(), "detail", one.detail());
+      return of("check", one.check(), "verdict", one.verdict(), "detail", one.detail(), "remedy", one.remedy());
     } else if (value instanceof Machine) {
       Machine one = (Machine) value;
       return of("id", one.id(), "name", one.name(), "os", one.os(), "activated_at", one.activatedAt(), "last_seen_at",
