@@ -101,9 +101,10 @@ def test_tls_trusts_only_the_named_ca(sdk: Sdk, machine: Machine, serve: Serve) 
 
 
 def test_a_stopped_server_does_not_hide_the_error_of_another(sdk: Sdk, machine: Machine, serve: Serve) -> None:
-    untrusted, stopped = serve(tls=True), serve()
+    untrusted, stopped = serve(tls=True), serve(tls=True)
     stopped.stop_node(0)
-    error = machine.run(sdk, url=f"{untrusted.url},{stopped.url}", acquire_timeout=0.001).error("acquire")
+    # Under an emulator, loading the system's CAs takes longer than the attempt.
+    error = machine.run_offline(sdk, url=f"{untrusted.url},{stopped.url}", ca_file=stopped.ca_file).error("acquire")
     # The stopped one may come back.
     assert "is not trusted" in error["message"] and error["retryable"]
 
