@@ -171,7 +171,8 @@ def test_an_untrusted_certificate_is_explained(secure: FakeUsher, tmp_path: Path
     with FakeUsher(tls=True) as stranger:
         with pytest.raises(ConnectionFailed) as failure:
             secure.seat(ca_file=stranger.ca_file, **QUICK, clock=stranger.clock).acquire()
-        assert "not trusted" in str(failure.value) and failure.value.reason == "certificate"
+        assert "not trusted" in str(failure.value)
+        assert failure.value.reason == "certificate"
         assert f"only those in {stranger.ca_file} (ca_file)" in failure.value.message
         directory = Authorities(tmp_path, {}).context()
         assert directory.verify_mode is ssl.CERT_REQUIRED
