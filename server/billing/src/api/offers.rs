@@ -326,20 +326,19 @@ impl NewOffer {
     }
 
     fn checked_updates(&self, of_plan: Option<u32>) -> Result<Option<u32>, ApiError> {
-        match self.updates_days {
-            Some(days) if let Some(own) = of_plan.filter(|own| *own != days) => Err(ApiError::field(
+        match (self.updates_days, of_plan) {
+            (Some(days), Some(own)) if days != own => Err(ApiError::field(
                 "updates_days",
                 format!("the plan has {own} days of updates; leave this out, or change the plan"),
             )),
-            Some(_) if of_plan.is_some() => Ok(None),
-            Some(days) if self.kind == OfferKind::OneTime => {
+            (Some(_), Some(_)) | (None, _) => Ok(None),
+            (Some(days), None) if self.kind == OfferKind::OneTime => {
                 within("updates_days", days, 1, UPDATES_DAYS_MAX).map(Some)
             }
-            Some(_) => Err(ApiError::field(
+            (Some(_), None) => Err(ApiError::field(
                 "updates_days",
                 "does not apply to this kind; leave it out",
             )),
-            None => Ok(None),
         }
     }
 }
