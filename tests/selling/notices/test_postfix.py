@@ -59,7 +59,7 @@ def assert_said_goodbye(server: Postfix) -> None:
         ("DATA", "550 5.4.5 Daily user sending limit exceeded", "sending limit"),
         ("RCPT", "550 5.4.5 Daily user sending limit exceeded", "sending limit"),
         ("RCPT", "554 5.7.1 Relay access denied", "check the from address"),
-        ("RCPT", "550 5.0.0 Account suspended", "check the from address"),
+        ("RCPT", "550 5.0.0 Account suspended", "unless it blocks only these, check the login"),
     ],
     ids=["ses", "microsoft", "ses_quota", "unknown", "gmail", "gmail_early", "relay", "unknown_early"],
 )
@@ -135,7 +135,7 @@ def test_settings_are_tested_and_corrected_ones_send_at_once(usher: OneNode, ser
     good = server.settings()
     mistakes: list[tuple[str, Json]] = [
         ("check the username and the password: 535", {"password": "wrong"}),
-        ("check the from address and the login: 554 5.7.1", {"username": None, "password": None}),
+        ("unless it blocks only these, check the login: 554 5.7.1", {"username": None, "password": None}),
         ("Must issue a STARTTLS", {"tls": "none", "username": None, "password": None}),
         ("check the host, the port and the TLS mode", {"tls": "tls"}),
         ("self-signed, give it as the CA certificate", {"ca_certificate": None}),
