@@ -233,11 +233,13 @@ def test_a_refusal_without_a_root_leaves_the_kept_token(closed_online):
         assert "refused a seat" in run(closed_online, code=1).stderr
 
 
-COUNTER = """import signal, sys, os
+COUNTER = """import select, signal, sys, os
 for name in sys.argv[1:]:
     signal.signal(getattr(signal, name), lambda number, _: os.write(1, b"%d\\n" % number))
 print("ready", flush=True)
-sys.stdin.read()"""
+# Python delays the handler of a signal that arrives just before a blocking call, until that call returns.
+while not select.select([0], [], [], 0.05)[0]:
+    pass"""
 
 
 def test_each_signal_arrives_once_whether_it_is_sent_to_the_group_or_not(cores):
