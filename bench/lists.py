@@ -13,6 +13,7 @@ from pathlib import Path
 
 from single import node_on_disk, table
 from usher_kit import Client, Node
+from usher_kit.figures import origin_of, record
 
 IMPORTED_AT_ONCE = 100_000
 # A page is requested this often, or for this long.
@@ -78,6 +79,7 @@ def main() -> None:
     parser.add_argument("--before", type=Path, help="another build, which is measured on the same data")
     parser.add_argument("--sizes", type=int, nargs="+", default=[10_000, 100_000, 1_000_000])
     asked = parser.parse_args()
+    origin = origin_of(asked.usher)
     results: dict[Path, list[dict[str, float]]] = {usher: [] for usher in (asked.before, asked.usher) if usher}
     with node_on_disk(asked.usher) as (node, admin):
         for stored, size in zip([0, *asked.sizes], asked.sizes):
@@ -94,6 +96,8 @@ def main() -> None:
         print(f"\n{usher!s:56}" + "".join(f"{size:12,}" for size in asked.sizes))
         for name in columns[0]:
             print(f"{name:56}" + "".join(f"{column[name]:12.2f}" for column in columns))
+    rows = {name: [round(column[name], 2) for column in results[asked.usher]] for name in results[asked.usher][0]}
+    record("bench-lists", origin, {"licenses": asked.sizes, "rows": rows}, errors=0)
 
 
 if __name__ == "__main__":

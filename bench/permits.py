@@ -15,12 +15,14 @@ from pathlib import Path
 from lockstep import Call, Computer, Lockstep
 from single import large_license
 from usher_kit import cluster_on_disk
+from usher_kit.figures import origin_of, record
 
 WIDTH = 64
 CHECKED = 50_000
 
 
 def main(usher: str, count: str = "1000000") -> None:
+    origin = origin_of(Path(usher))
     with cluster_on_disk(Path(usher)) as nodes, contextlib.closing(Lockstep(nodes.leader(), WIDTH)) as calls:
         nodes.must("POST", "/plans", {"product": "coditect", "code": "desk", "name": "Desk", "seat": "activation"})
         checks: list[Call] = []
@@ -41,6 +43,9 @@ def main(usher: str, count: str = "1000000") -> None:
         print(f"a check takes {each[-1] * 1e6:.0f} µs on the node that answers, and {each[-2] * 1e6:.0f} µs on another")
         print(f"{1 / each[-1]:.0f} checks per second for each core of a node")
         print(f"{max(node.memory('RssAnon') for node in nodes.nodes) >> 20} MiB of memory")
+    record(
+        "bench-permits", origin, {"activations": int(count), "checks_per_core_second": round(1 / each[-1])}, errors=0
+    )
 
 
 if __name__ == "__main__":

@@ -19,6 +19,7 @@ from pathlib import Path
 
 from single import large_license, node_on_disk, table
 from usher_kit import Client, Json, Node, expect
+from usher_kit.figures import origin_of, record
 
 CONNECTIONS = 16
 PROGRAM = {"app": "Studio", "version": "4.2.0", "os": "Linux", "sdk": "usher-python/0.3.0"}
@@ -73,7 +74,7 @@ def usage(node: Node) -> tuple[float, float, float]:
 
 
 def main(usher: str, count: str = "100000") -> None:
-    size = int(count)
+    size, origin, items = int(count), origin_of(Path(usher)), {}
     print(f"{'':28}{'MEMORY, B':>12}{'DISK, B':>12}{'CPU, µS':>12}{'EMPTY NODE, MIB':>18}{'BUSY, MIB':>12}")
     for name, create in KINDS.items():
         with node_on_disk(Path(usher)) as (node, admin):
@@ -85,6 +86,8 @@ def main(usher: str, count: str = "100000") -> None:
             memory, disk, processor = ((end - start) / size for start, end in zip(before, usage(node)))
             busy = (before[0] - memory * size) / 2**20
             print(f"{name:28}{memory:12.0f}{disk:12.0f}{processor:12.0f}{empty >> 20:18}{busy:12.0f}", flush=True)
+            items[name] = {"memory_bytes": round(memory), "disk_bytes": round(disk), "processor_us": round(processor)}
+    record("bench-sizing", origin, {"count": size, "items": items}, errors=0)
 
 
 if __name__ == "__main__":

@@ -15,15 +15,21 @@ from .commands import REPOSITORY
 FIGURES = REPOSITORY / "bench" / "figures.json"
 
 
-def origin_of(usher: Path) -> Json | None:
+def origin(build: str) -> Json | None:
     """The commit, build and machine of a run that begins now, or None unless RECORD is set."""
     if not os.environ.get("RECORD"):
         return None
-    built = Path(os.environ.get("CARGO_TARGET_DIR") or REPOSITORY / "target") / "release" / "usher"
-    expect(usher.resolve() == built.resolve(), "RECORD=1 measures the release build that make has just made", usher)
     changed = _git("status", "--porcelain", "--", ".", ":!*.md", ":!bench/*.json")
     expect(not changed, "RECORD=1 measures a commit, so all changes of the code are committed", changed)
-    return {"commit": _git("rev-parse", "--short=8", "HEAD"), "build": "release", "machine": _machine()}
+    return {"commit": _git("rev-parse", "--short=8", "HEAD"), "build": build, "machine": _machine()}
+
+
+def origin_of(usher: Path) -> Json | None:
+    """The origin of a benchmark of this binary."""
+    if found := origin("release"):
+        built = Path(os.environ.get("CARGO_TARGET_DIR") or REPOSITORY / "target") / "release" / "usher"
+        expect(usher.resolve() == built.resolve(), "RECORD=1 measures the release build that make has just made", usher)
+    return found
 
 
 def record(benchmark: str, origin: Json | None, results: Json, errors: int) -> None:
