@@ -172,8 +172,8 @@ python-versions: build ## Run the SDK's tests on each supported Python that is i
 billing-histories: ## Check the invariants of billing in 10,000 random histories
 	HISTORIES=10000 cargo test --locked --workspace --test billing -- --nocapture
 
-coverage: $(KIT) ## Measure the line coverage of each crate and of the SDK
-	bash tests/runner/coverage.sh
+coverage: $(KIT) ## Measure the line coverage of each crate and of the Python SDK: RECORD=1 LLVM_TOOLS=folder
+	$(PYTHON) tests/runner/line_coverage.py $(TARGET)
 
 ##@ Lints
 
