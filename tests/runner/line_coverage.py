@@ -19,14 +19,16 @@ from usher_kit import REPOSITORY, Json
 from usher_kit.figures import origin, record
 
 LEAST_PERCENT = 80
-# The stages that run the server, apart from the SDK's tests. More of them would only raise the figures.
-STAGES = ("rust", "selling", "watch")
+# The SDK's tests run the server too.
+STAGES = ("rust", "docs", "selling", "sites", "sealing", "certificates", "watch", "drill", "verifiers")
 CRATE_FOLDERS = ("bench", "libs", "server")
 SDK = "sdk/python"
 
+Line = tuple[str, int]
 
-def output(*command: str | Path) -> str:
-    return subprocess.run(command, cwd=REPOSITORY, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+
+def output(*command: str | Path, variables: dict[str, str] | None = None) -> str:
+    return subprocess.check_output(command, cwd=REPOSITORY, env=variables, text=True).strip()
 
 
 def llvm_tools() -> Path:
@@ -40,18 +42,43 @@ def llvm_tools() -> Path:
     return folder
 
 
-def run_tests(target: Path, counts: Path) -> None:
-    variables = os.environ | {
+def counting(target: Path, counts: Path) -> dict[str, str]:
+    """The environment in which our crates are compiled with counters, and their programs store the counts."""
+    return os.environ | {
         "CARGO_TARGET_DIR": str(target),
         "MAKEFLAGS": "",
         "RUSTC_WORKSPACE_WRAPPER": str(Path(__file__).resolve().with_name("instrument.sh")),
         # One file for each program, which its processes update while they run.
         "LLVM_PROFILE_FILE": str(counts / "%m%c.profraw"),
+        "COVERAGE_FILE": str(counts / "sdk"),
     }
+
+
+def run_tests(usher: Path, counts: Path, variables: dict[str, str]) -> None:
     subprocess.run(["make", "console", "build", *STAGES], cwd=REPOSITORY, env=variables, check=True)
-    variables |= {"USHER": str(target / "debug/usher"), "COVERAGE_FILE": str(counts / "sdk")}
     for words in (("run", "-m", "pytest", "--quiet"), ("json", "--quiet", "-o", str(counts / "sdk.json"))):
-        subprocess.run([sys.executable, "-m", "coverage", *words], cwd=REPOSITORY / SDK, env=variables, check=True)
+        command = [sys.executable, "-m", "coverage", *words]
+        subprocess.run(command, cwd=REPOSITORY / SDK, env=variables | {"USHER": str(usher)}, check=True)
+
+
+def test_programs(variables: dict[str, str]) -> list[Path]:
+    listing = ("cargo", "test", "--locked", "--quiet", "--workspace", "--tests", "--no-run", "--message-format=json")
+    messages = map(json.loads, output(*listing, variables=variables).splitlines())
+    return [Path(message["executable"]) for message in messages if message.get("executable")]
+
+
+def lines_of(tools: Path, profile: Path, program: Path) -> dict[Line, bool]:
+    """Each line that was compiled into the program, and whether it has run."""
+    lines, file = {}, ""
+    export = ("export", "--format=lcov", "--skip-functions", "--skip-branches", "--instr-profile")
+    for entry in output(tools / "llvm-cov", *export, profile, program).splitlines():
+        kind, _, value = entry.partition(":")
+        if kind == "SF":
+            file = value
+        elif kind == "DA":
+            number, count = value.split(",")
+            lines[file, int(number)] = count != "0"
+    return lines
 
 
 def crate_of(file: Path) -> str:
@@ -59,18 +86,18 @@ def crate_of(file: Path) -> str:
     return f"{top}/{below}" if top in CRATE_FOLDERS and below != "src" else top
 
 
-def server_lines(tools: Path, usher: Path, counts: Path) -> dict[str, Json]:
-    """Only the lines of the binary count, so the code of tests adds nothing."""
-    merged = counts / "merged.profdata"
-    output(tools / "llvm-profdata", "merge", "--sparse", "--output", merged, *counts.glob("*.profraw"))
-    report = json.loads(output(tools / "llvm-cov", "export", "--summary-only", "--instr-profile", merged, usher))
+def server_lines(tools: Path, usher: Path, tests: list[Path], counts: Path) -> dict[str, Json]:
+    """Only lines of the server's binary count, so the code of tests adds nothing."""
+    profile = counts / "merged.profdata"
+    output(tools / "llvm-profdata", "merge", "--sparse", "--output", profile, *counts.glob("*.profraw"))
+    in_tests = {line for program in tests for line, has_run in lines_of(tools, profile, program).items() if has_run}
     crates: dict[str, Json] = defaultdict(lambda: {"covered": 0, "lines": 0})
-    for file in report["data"][0]["files"]:
-        path, lines = Path(file["filename"]), file["summary"]["lines"]
+    for line, has_run in lines_of(tools, profile, usher).items():
+        path = Path(line[0])
         if path.is_relative_to(REPOSITORY) and not path.is_relative_to(usher.parent):
             crate = crates[crate_of(path.relative_to(REPOSITORY))]
-            crate["covered"] += lines["covered"]
-            crate["lines"] += lines["count"]
+            crate["covered"] += has_run or line in in_tests
+            crate["lines"] += 1
     return dict(sorted(crates.items()))
 
 
@@ -81,11 +108,12 @@ def sdk_lines(counts: Path) -> Json:
 
 def main(cargo_target: str) -> None:
     tools, begun, target = llvm_tools(), origin("debug"), Path(cargo_target).resolve() / "coverage"
-    counts = target / "counts"
+    usher, counts = target / "debug/usher", target / "counts"
     shutil.rmtree(counts, ignore_errors=True)
     counts.mkdir(parents=True)
-    run_tests(target, counts)
-    crates, sdk = server_lines(tools, target / "debug/usher", counts), sdk_lines(counts)
+    variables = counting(target, counts)
+    run_tests(usher, counts, variables)
+    crates, sdk = server_lines(tools, usher, test_programs(variables), counts), sdk_lines(counts)
     percents = {name: 100 * part["covered"] / part["lines"] for name, part in {**crates, SDK: sdk}.items()}
     for name, percent in percents.items():
         print(f"{name:20} {percent:5.1f} %")
