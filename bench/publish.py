@@ -129,7 +129,19 @@ def comparison(figures: Json) -> str:
     return table(head, list(map(row, PEERS))) + origin([run]) + load.format_map(run["results"]["load"])
 
 
-PAGES = {"README.md": [headlines], "docs/internals/evidence.md": [measurements, comparison]}
+def coverage(figures: Json) -> str:
+    run = figures["coverage"]
+    crates, python = run["results"]["crates"], run["results"]["python"]
+    server = {count: sum(crate[count] for crate in crates.values()) for count in ("covered", "lines")}
+    least = min(crates, key=lambda name: crates[name]["covered"] / crates[name]["lines"])
+    parts = {"the server": server, f"its least covered crate, in `{least}`": crates[least], "the Python SDK": python}
+    rows: list[Row] = [
+        (name, f"{part['lines']:,}", f"{100 * part['covered'] // part['lines']} %") for name, part in parts.items()
+    ]
+    return table(("", "lines of code", "run by tests"), rows) + origin([run])
+
+
+PAGES = {"README.md": [headlines], "docs/internals/evidence.md": [coverage, measurements, comparison]}
 
 
 def main() -> None:
