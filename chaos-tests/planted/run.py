@@ -88,7 +88,7 @@ def run_ledger_tests(tests: pathlib.Path, bug: str | None, seeds: int) -> tuple[
 
 def law(broken: str) -> str:
     """What found the bug, in a few words."""
-    if named := re.match(r"([A-Z][A-Za-z]+):", broken):
+    if named := re.match(r"(?:[a-z]+: )?([A-Z][A-Za-z]+):", broken):
         return named[1]
     if broken.startswith("not recovered"):
         return "the cluster does not recover"
