@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 
 from single import node_on_disk, table
-from usher_kit import Client, Node
+from usher_kit import Client, Node, until
 from usher_kit.figures import origin_of, record
 
 IMPORTED_AT_ONCE = 100_000
@@ -44,8 +44,8 @@ def page_ms(node: Node, admin: Client, path: str) -> float:
 
 def export_ms(node: Node, admin: Client) -> float:
     """The time for a page of 200 rows while a sorted list is read from its start."""
-    before, until, cursor, pages = node.processor_seconds(), time.monotonic() + SECONDS, "", 0
-    while cursor is not None and time.monotonic() < until:
+    before, end, cursor, pages = node.processor_seconds(), time.monotonic() + SECONDS, "", 0
+    while cursor is not None and time.monotonic() < end:
         cursor = admin.must("GET", f"/licenses?sort=customer&limit=200{cursor and '&cursor='}{cursor}")["next_cursor"]
         pages += 1
     return (node.processor_seconds() - before) * 1000 / pages
@@ -58,16 +58,18 @@ def measure(node: Node, admin: Client, usher: Path) -> dict[str, float]:
     figures = {"memory after the start, MiB": node.memory("RssAnon") / 2**20}
     figures["first sorted page after the start, ms"] = page_ms(node, admin, PAGES[1])
     figures["page of a sorted export, ms"] = export_ms(node, admin)
+    before = node.processor_seconds()
+    figures["first overview after the start, ms"] = page_ms(node, admin, "/summary")
     # A call works on the overview's index for a limited time, and the next one continues.
-    first = [page_ms(node, admin, "/summary") for _ in range(INDEXING_CALLS)]
-    figures["first overview after the start, ms"], figures["all overviews until it is indexed, ms"] = (
-        first[0],
-        sum(first),
-    )
+    for _ in range(INDEXING_CALLS):
+        admin.must("GET", "/summary")
+    # Past hours are read in the background, and that time must not count for the pages.
+    until(lambda: admin.must("GET", "/summary")["counted_from"], "the past hours", within=300, every=0.1)
+    figures["all overviews until it is indexed, ms"] = (node.processor_seconds() - before) * 1000
     for path in PAGES:
         page_ms(node, admin, path)
-        until = time.monotonic() + SECONDS
-        times = [page_ms(node, admin, path) for _ in range(REPEATS) if time.monotonic() < until]
+        end = time.monotonic() + SECONDS
+        times = [page_ms(node, admin, path) for _ in range(REPEATS) if time.monotonic() < end]
         figures[f"{path}, ms"] = statistics.median(times)
     figures["memory after all pages, MiB"] = node.memory("RssAnon") / 2**20
     return figures
