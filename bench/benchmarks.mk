@@ -17,7 +17,7 @@ bench: $(KIT) release-tools ## Benchmark a release build: see docs/internals/mea
 	$(RELEASE)
 	bash bench/measure.sh
 
-figures: $(KIT) ## Write the tables of the README and the evidence page from what benchmarks stored with RECORD=1
+figures: $(KIT) ## Write the tables of the README and the manual from what benchmarks stored with RECORD=1
 	$(PYTHON) bench/publish.py
 
 peers-tools:

@@ -27,6 +27,16 @@ PEERS = {
     "etcd-spread": "etcd, with clients on all three nodes",
 }
 
+LISTS = {
+    "/licenses?sort=customer, ms": "sorted by customer",
+    "/licenses?sort=ends&status=active&plan=pro, ms": "sorted, and filtered by status and plan",
+    "/licenses?sort=customer&search=CRM-0004711, ms": "a search that finds one license",
+    "/licenses?sort=customer&search=optics, ms": "a sorted search that finds every eleventh",
+    "/summary, ms": "the console's overview",
+    "first sorted page after the start, ms": "the first page by customer after a start",
+    "all overviews until it is indexed, ms": "all overviews after a start, until the index and the last 30 days are read",
+}
+
 Row = tuple[str, ...]
 
 
@@ -141,7 +151,40 @@ def coverage(figures: Json) -> str:
     return table(("", "lines of code", "run by tests"), rows) + origin([run])
 
 
-PAGES = {"README.md": [headlines], "docs/internals/evidence.md": [coverage, measurements, comparison]}
+def items(figures: Json) -> str:
+    run = figures["bench-sizing"]
+    rows: list[Row] = [
+        (
+            name,
+            f"{number(item['memory_bytes'])} bytes",
+            f"{number(item['disk_bytes'])} bytes",
+            f"{number(item['processor_us'] / 1000)} ms",
+        )
+        for name, item in run["results"]["items"].items()
+    ]
+    return table(("item", "memory", "disk", "processor time to create it"), rows) + origin([run])
+
+
+def permits(figures: Json) -> str:
+    run = figures["bench-permits"]
+    row = (f"{run['results']['activations']:,}", number(run["results"]["checks_per_core_second"]))
+    return table(("activations", "checks per second with one core"), [row]) + origin([run])
+
+
+def lists(figures: Json) -> str:
+    run = figures["bench-lists"]
+    head = ("licenses", *(f"{size:,}" for size in run["results"]["licenses"]))
+    rows: list[Row] = [
+        (label, *(f"{number(ms)} ms" for ms in run["results"]["rows"][name])) for name, label in LISTS.items()
+    ]
+    return table(head, rows) + origin([run])
+
+
+PAGES = {
+    "README.md": [headlines],
+    "docs/internals/evidence.md": [coverage, measurements, comparison],
+    "docs/operate/sizing.md": [items, permits, lists],
+}
 
 
 def main() -> None:
