@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use licensing::cluster::ClockLag;
+
 use crate::history::Us;
 
 /// The terms of the license.
@@ -38,6 +40,8 @@ pub struct Permits {
     pub found_ended: Vec<(String, Us)>,
     /// The activations whose end was confirmed to their machine.
     pub moved: BTreeSet<String>,
+    /// Whether a ledger said in the meantime that the cluster clock lags.
+    pub clock_lagged: bool,
 }
 
 /// The time in which an activation certainly held a seat.
@@ -80,14 +84,27 @@ pub fn activations(seen: &Permits, terms: &PermitTerms) -> Vec<String> {
             broken.push(format!("SignedWithinTerms: {permit:?}"));
         }
     }
-    let ends: BTreeSet<_> = seen.permits.iter().map(|permit| permit.license_ends_at).collect();
-    if ends.len() > 1 || ends.contains(&None) {
-        broken.push(format!("TermStartsOnce: permits state the ends {ends:?}"));
-    }
+    broken.extend(term_starts_once(seen));
     if seen.moved.len() > terms.moves {
         broken.push(format!("MovesAreBounded: {:?} were ended", seen.moved));
     }
     broken
+}
+
+/// All permits state one end. Only a step of a lagging clock moves it, and by no more than the clock advanced.
+fn term_starts_once(seen: &Permits) -> Option<String> {
+    let stated = |permit: &SeenPermit| Some((permit.issued_at, permit.license_ends_at?));
+    let Some(mut ends) = seen.permits.iter().map(stated).collect::<Option<Vec<_>>>() else {
+        return Some("TermStartsOnce: a permit states no end".to_owned());
+    };
+    ends.sort_unstable();
+    let least_step = ClockLag::PAUSE_MAX.ms() / 1_000;
+    let mut pairs = ends.iter().zip(ends.iter().skip(1));
+    pairs.find_map(|((earlier, old_end), (later, end))| {
+        let by_step = old_end + least_step..=old_end + (later - earlier) + 1;
+        let holds = end == old_end || (seen.clock_lagged && by_step.contains(end));
+        (!holds).then(|| format!("TermStartsOnce: the end was {old_end} at {earlier}, and {end} at {later}"))
+    })
 }
 
 fn held(seen: &Permits) -> BTreeMap<&str, Held> {
@@ -157,6 +174,26 @@ mod tests {
             ["TermStartsOnce"]
         );
         assert_eq!(laws(|seen| seen.moved.extend(["a".into()])), ["MovesAreBounded"]);
+    }
+
+    #[test]
+    fn only_the_step_of_a_lagging_clock_moves_an_end() {
+        const DAY: u64 = 86_400;
+        let a_day_later = |clock_lagged, end| {
+            laws(|seen| {
+                seen.clock_lagged = clock_lagged;
+                seen.permits.push(SeenPermit {
+                    expires_at: 5,
+                    license_ends_at: end,
+                    ..permit(1, "a", DAY + 2)
+                });
+            })
+        };
+        assert!(a_day_later(true, Some(20 + DAY)).is_empty());
+        assert_eq!(a_day_later(false, Some(20 + DAY)), ["TermStartsOnce"]);
+        for end in [None, Some(19), Some(25), Some(20 + 2 * DAY)] {
+            assert_eq!(a_day_later(true, end), ["TermStartsOnce"], "{end:?}");
+        }
     }
 
     #[test]

@@ -71,8 +71,10 @@ impl Owners {
                 key,
                 ..Bought::default()
             };
+            let bought_at = now();
             let machines = (0..AT_ONCE).map(|_| self.use_license(&bought, &goes_on));
             join_all(machines).await.into_iter().collect::<Result<()>>()?;
+            bought.seen.borrow_mut().clock_lagged = self.world.has_clock_lagged(bought_at);
             if let Some(broken) = checks::activations(&bought.seen.borrow(), &TERMS).pop() {
                 bail!(broken);
             }

@@ -305,6 +305,7 @@ impl Run {
             self.faults.happen(sim, now);
             sim.step().map_err(|error| anyhow!("the simulation failed: {error}"))?;
             self.note_leaders(now);
+            self.note_clock_lag(now);
             self.faults.follow(sim, now);
             let failed = self.operator.borrow().failed.clone();
             if let Some(why) = self.faults.unexpected().or(failed) {
@@ -330,6 +331,14 @@ impl Run {
                 self.world
                     .note(Trace::Events, format!("{name} leads term {}", known.term).as_bytes());
             }
+        }
+    }
+
+    fn note_clock_lag(&self, now: Us) {
+        let machines = self.machines.borrow();
+        let mut clusters = machines.values().filter_map(|machine| machine.cluster.as_ref());
+        if clusters.any(|cluster| cluster.ledger(Ledger::clock_lag).is_some()) {
+            self.world.set_clock_lagged(now);
         }
     }
 

@@ -27,6 +27,7 @@ struct State {
     random: u64,
     now: Us,
     disk_is_away: bool,
+    clock_lagged_at: Option<Us>,
     hashes: BTreeMap<Trace, (u64, u64)>,
     counts: BTreeMap<&'static str, u64>,
 }
@@ -37,6 +38,7 @@ impl World {
             random: seed ^ 0x7573_6865_7221,
             now: 0,
             disk_is_away: false,
+            clock_lagged_at: None,
             hashes: BTreeMap::new(),
             counts: BTreeMap::new(),
         };
@@ -85,6 +87,16 @@ impl World {
     /// Whether a node's disk was removed and not replaced yet.
     pub(super) fn is_disk_away(&self) -> bool {
         self.state().disk_is_away
+    }
+
+    /// Records that a ledger says at this time that the cluster clock lags.
+    pub(super) fn set_clock_lagged(&self, now: Us) {
+        self.state().clock_lagged_at = Some(now);
+    }
+
+    /// Whether a ledger said at this time or later that the cluster clock lags.
+    pub(super) fn has_clock_lagged(&self, since: Us) -> bool {
+        self.state().clock_lagged_at >= Some(since)
     }
 
     /// Records an event at the current time.
