@@ -22,6 +22,7 @@ mod customer_providers;
 mod dates;
 mod defaults;
 mod desktop;
+mod disk_reads;
 mod edge;
 mod fairness;
 mod gate;

@@ -128,6 +128,33 @@ impl StateFile {
         self.read(move |view| view.usage(license, &hours, limit)).await
     }
 
+    /// The same for several licenses, with one task for the disk. It stops after the license with which it has `enough`
+    /// hours, so the answer may have lists for only the first licenses.
+    ///
+    /// # Errors
+    ///
+    /// As [`StateFile::usage`].
+    pub async fn usage_of_each(
+        &self,
+        licenses: Vec<LicenseId>,
+        hours: Range<Hour>,
+        enough: usize,
+    ) -> Result<Vec<Vec<UsageHour>>, Error> {
+        self.read(move |view| {
+            let (mut lists, mut found) = (Vec::new(), 0);
+            for license in licenses {
+                let list = view.usage(license, &hours, usize::MAX)?;
+                found += list.len();
+                lists.push(list);
+                if found >= enough {
+                    break;
+                }
+            }
+            Ok(lists)
+        })
+        .await
+    }
+
     pub(super) async fn read<T: Send + 'static>(
         &self,
         read: impl FnOnce(&View) -> Result<T, Error> + Send + 'static,

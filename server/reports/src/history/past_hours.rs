@@ -16,8 +16,10 @@ use crate::state::ReportsApi;
 /// How many hours of totals are kept.
 pub(crate) const HOURS_KEPT: u32 = 30 * 24;
 
-/// How many licenses are read while the ledger is locked.
-const LICENSES_PER_LOCK: usize = 2_000;
+/// The most licenses that one task for the disk reads, and the number of hours after which it ends. Reads of the log wait
+/// for such a task.
+const LICENSES_PER_READ: usize = 256;
+const HOURS_PER_READ: usize = 500;
 
 /// The totals of a product in one hour.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -109,23 +111,23 @@ impl ReportsApi {
     async fn read_hours(&self, hours: Range<Hour>) -> Result<Sums, storage::Error> {
         let mut sums = Sums::new();
         let mut after = None;
-        let limit = HOURS_KEPT as usize;
         let history = self.cluster().latest_history().await?;
         loop {
-            let some: Vec<(LicenseId, Option<ProductId>)> = self.cluster().ledger(|ledger| {
-                let licenses = ledger.licenses(after).take(LICENSES_PER_LOCK);
+            let (licenses, products): (Vec<LicenseId>, Vec<Option<ProductId>>) = self.cluster().ledger(|ledger| {
+                let licenses = ledger.licenses(after).take(LICENSES_PER_READ);
                 let product = |plan| ledger.plan(plan).map(|plan| plan.product);
-                licenses.map(|license| (license.id, product(license.plan))).collect()
+                licenses.map(|license| (license.id, product(license.plan))).unzip()
             });
-            for (license, product) in &some {
-                let Some(product) = *product else { continue };
-                for hour in history.usage(*license, hours.clone(), limit).await? {
+            if licenses.is_empty() {
+                return Ok(sums);
+            }
+            let read = history.usage_of_each(licenses.clone(), hours.clone(), HOURS_PER_READ);
+            for ((license, product), usage) in licenses.into_iter().zip(products).zip(read.await?) {
+                after = Some(license);
+                let Some(product) = product else { continue };
+                for hour in usage {
                     sums.entry((hour.hour, product)).or_default().add(&hour);
                 }
-            }
-            match some.last() {
-                Some((last, _)) => after = Some(*last),
-                None => return Ok(sums),
             }
         }
     }
