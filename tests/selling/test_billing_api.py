@@ -168,6 +168,9 @@ def test_a_trial_at_stripe_converts_with_its_first_payment(vendor: Vendor, strip
     id = stripe.call("POST", "/v1/subscriptions", order)["id"]
     stripe.set_card(id, works=False)
     assert (vendor.subscriptions()[id]["state"], converted()) == ("trial", 0)
+    listed = vendor.usher.must("GET", "/mails")["items"]
+    texts = [vendor.usher.must("GET", f"/mails/{mail['id']}")["text"] for mail in listed if mail["kind"] == "key"]
+    assert [", as a trial until 20" in text for text in texts] == [True, True]
     stripe.advance(6 * DAY)
     assert (vendor.subscriptions()[id]["state"], converted()) == ("payment_failed", 0)
     stripe.set_card(id, works=True)

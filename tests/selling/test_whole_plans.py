@@ -64,6 +64,26 @@ def test_a_change_of_plan_warns_of_what_stops_applications(vendor: Vendor, usher
     assert [warning[:23] for warning in warnings("large")] == ["This plan counts units."]
 
 
+def test_the_buyer_gets_a_named_seat_when_a_change_is_paid_later(vendor: Vendor, stripe: Stripe) -> None:
+    add_plan(vendor.usher, "named", holder="named_user")
+    price = stripe.add_price("Named", 9_900)
+    vendor.offer("named", kind="subscription", prices=[price])
+    sale = vendor.buy(vendor.admin())
+    stripe.set_card(sale.subscription, works=False)
+    assert not sale.change(price=price)["applied"]
+    stripe.set_card(sale.subscription, works=True)
+    [invoice] = stripe.store.all("invoice", status="open")
+    stripe.call("POST", f"/v1/invoices/{invoice['id']}/pay")
+    vendor.settle()
+    assert (sale.terms()["plan"]["code"], sale.terms()["seats"]["assigned"]) == ("named", 1)
+
+    # The seat is given once.
+    [assigned] = sale.buyer.must("GET", f"/licenses/{sale.license}/assignments")["items"]
+    sale.post("unassign", {"email": assigned["email"]})
+    assert sale.change(seats=6)["applied"]
+    assert sale.terms()["seats"]["assigned"] == 0
+
+
 def test_a_plan_owns_its_period_of_updates(vendor: Vendor, usher: OneNode) -> None:
     shop = Shop(vendor)
     usher.must("PATCH", f"/plans/{shop.plan}", {"updates_days": 730})

@@ -4,12 +4,11 @@ use licensing::catalogue::{CreateLicense, Plan};
 use licensing::document::Collection;
 use licensing::id::{CustomerId, DocumentId, LicenseId};
 use licensing::ledger::Ledger;
-use licensing::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_licenses::licenses::dates::updates_of_plan;
 use usher_node::documents::{self, Document, Transaction};
 use usher_node::keyed_hash::LookupKey;
-use usher_notices::mail::{self, Notice};
+use usher_notices::mail;
 use usher_people::sign_up;
 
 use crate::history::Fact;
@@ -75,10 +74,7 @@ pub(crate) fn grant(
     transaction
         .put(Sale::id(license), None, &sale)
         .license(terms::create(new, updates_until));
-    let mut mail = notices::key_mail(ledger, lookup, &sale, offer.plan, customer);
-    if let Notice::Key { trial_ends_at, .. } = &mut mail.notice {
-        *trial_ends_at = expires_at.filter(|_| ledger.supports(Feature::PaymentNotices));
-    }
+    let mail = notices::key_mail(ledger, lookup, &sale, (offer.plan, customer), expires_at);
     mail::queue(ledger, &mut transaction, mail);
     Some((license, transaction))
 }

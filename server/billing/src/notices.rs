@@ -34,7 +34,13 @@ const END_NOTICE: Span = days(3);
 const END_RECENT: Span = days(30);
 
 /// The mail for a purchase. The license may be created in the same transaction; one that exists keeps its key.
-pub(crate) fn key_mail(ledger: &Ledger, lookup: &LookupKey, sale: &Sale, plan: PlanId, customer: CustomerId) -> Mail {
+pub(crate) fn key_mail(
+    ledger: &Ledger,
+    lookup: &LookupKey,
+    sale: &Sale,
+    (plan, customer): (PlanId, CustomerId),
+    trial_ends_at: Option<At>,
+) -> Mail {
     let key = key::first(lookup, ledger, sale.license, plan).filter(|_| ledger.license(sale.license).is_none());
     Mail {
         customer,
@@ -43,7 +49,7 @@ pub(crate) fn key_mail(ledger: &Ledger, lookup: &LookupKey, sale: &Sale, plan: P
         attempt: 0,
         notice: Notice::Key {
             key: key.map(|key| Encrypted::new(lookup, key.reveal())),
-            trial_ends_at: None,
+            trial_ends_at: trial_ends_at.filter(|_| ledger.supports(Feature::PaymentNotices)),
         },
     }
 }

@@ -116,11 +116,9 @@ impl Run {
             return;
         };
         if record.license.replace(sale.license).is_none() {
-            mail::queue(
-                ledger,
-                transaction,
-                notices::key_mail(ledger, lookup, &sale, terms.plan, terms.customer),
-            );
+            let trial_ends_at = record.period_end.filter(|_| record.standing.state == State::Trial);
+            let mail = notices::key_mail(ledger, lookup, &sale, (terms.plan, terms.customer), trial_ends_at);
+            mail::queue(ledger, transaction, mail);
         }
         if let Some(license) = ledger.license(sale.license)
             && sale.plan != Some(terms.plan)

@@ -155,14 +155,16 @@ impl Billing {
                 Step::Done(record) => return Ok(Some(*record)),
                 Step::Overtaken => return Ok(None),
             };
-            let created = transaction.new_license();
+            let not_yet_named = transaction
+                .written_license()
+                .filter(|license| !self.cluster.ledger(|ledger| is_named(ledger, *license)));
             match self.commit(*transaction).await {
                 Err(CommitError::Rejected(Rejection::DocumentChanged | Rejection::VersionConflict { .. })) => {
                     return Ok(None);
                 }
                 other => other?,
             }
-            if let Some(license) = created {
+            if let Some(license) = not_yet_named {
                 self.seat_buyer(license).await;
             }
         }
@@ -183,7 +185,7 @@ impl Billing {
                 }
                 _ => return None,
             };
-            (LicenseKind::of_seats(ledger, row.plan) == LicenseKind::Named).then(|| Arc::clone(email))
+            is_named(ledger, license).then(|| Arc::clone(email))
         };
         if let Some(email) = self.cluster.ledger(buyer) {
             let holder = self.lookup.address_holder(license, &email);
@@ -241,4 +243,10 @@ impl Billing {
         }
         Ok(())
     }
+}
+
+fn is_named(ledger: &Ledger, license: LicenseId) -> bool {
+    ledger
+        .license(license)
+        .is_some_and(|row| LicenseKind::of_seats(ledger, row.plan) == LicenseKind::Named)
 }

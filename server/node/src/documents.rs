@@ -213,6 +213,17 @@ impl Transaction {
         self
     }
 
+    /// The license that it creates or changes.
+    pub fn written_license(&self) -> Option<LicenseId> {
+        Some(match self.changes.license.as_ref()? {
+            LicenseChange::Create(new) => new.id,
+            LicenseChange::Update(update) => update.id,
+            LicenseChange::Act { license, .. } => *license,
+            LicenseChange::Set(set) => set.license.id(),
+            LicenseChange::Put(put) => put.license.id(),
+        })
+    }
+
     /// The license that it creates.
     pub fn new_license(&self) -> Option<LicenseId> {
         let write = match self.changes.license.as_ref()? {

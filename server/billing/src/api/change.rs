@@ -5,7 +5,6 @@ use licensing::id;
 use licensing::ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
-use usher_api::counting::LicenseKind;
 use usher_api::http::extract::{InPath, Json, MaybeJson};
 use usher_api::http::id::{Id, PlanId};
 use usher_api::http::problem::ApiError;
@@ -276,8 +275,6 @@ pub(crate) async fn change_subscription(
         .cluster()
         .ledger(|ledger| Target::of(ledger, record, price.as_deref(), seats))?;
     target.check_date(record, proration_date, api.unix_ms() / 1_000)?;
-    let kind = |ledger: &Ledger| Some(LicenseKind::of_seats(ledger, ledger.license(call.license)?.plan));
-    let was_named = api.cluster().ledger(kind) == Some(LicenseKind::Named);
     call.note("change_subscription", &request.bytes).await?;
     let form = target.form(record, proration_date, str::to_owned);
     // Stripe can hold a change back only for a payment whose result is known at once.
@@ -290,9 +287,6 @@ pub(crate) async fn change_subscription(
         call.stripe.invoices(&record.id).await?
     };
     let billing = call.synced().await?;
-    if applied && !was_named {
-        api.billing().seat_buyer(call.license).await;
-    }
     Ok(Resource::plain(SubscriptionChanged {
         applied,
         payment_url: invoices

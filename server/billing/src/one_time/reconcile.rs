@@ -215,7 +215,7 @@ fn report(
         .is_some_and(|license| matches!(license.status, LicenseStatus::Revoked { .. }));
     let notice = match (payment.order.buys, terms.updates_until) {
         _ if is_purchase && payment.is_valid() => {
-            notices::key_mail(ledger, lookup, sale, terms.plan, terms.customer).notice
+            notices::key_mail(ledger, lookup, sale, (terms.plan, terms.customer), None).notice
         }
         // The payer gets the mail for a refund.
         _ if payment.state == PaymentState::Refunded && is_payers && ledger.supports(Feature::PaymentNotices) => return,
