@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use jiff::{SignedDuration, Timestamp};
 use licensing::ledger::Ledger;
 use serde_json::{Value, json};
@@ -121,8 +123,7 @@ async fn a_trial_that_began_before_the_date_was_confirmed_keeps_its_length() {
         json!({"plan": "pro", "customer": "crm-1", "term_seconds": 86_400}),
         json!({"by": "5d"}),
     );
-    // "Reference,Term\nB,5d\n"
-    let import = json!({"file": "UmVmZXJlbmNlLFRlcm0KQiw1ZAo=", "plan": "pro"});
+    let import = |heading| json!({"file": STANDARD.encode(format!("Reference,{heading}\nB,5d\n")), "plan": "pro"});
     let extension = format!("/licenses/{}/extend", sold.license);
     server
         .post(&extension, json!({"expires_at": day(90)}))
@@ -143,7 +144,10 @@ async fn a_trial_that_began_before_the_date_was_confirmed_keeps_its_length() {
         ("/licenses", new),
         ("/licenses", with_updates),
         (&extension, extend),
-        ("/imports", import),
+        ("/imports", import("Term")),
+        ("/imports", import("Ends")),
+        ("/imports", import("Starts")),
+        ("/imports", import("Updates until")),
     ] {
         let problem = server.post(path, body).await.expect(400);
         assert!(problem.to_string().contains("the cluster clock lags"), "{problem}");

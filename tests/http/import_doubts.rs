@@ -54,6 +54,14 @@ async fn a_similar_reference_or_an_equal_name_does_not_merge_customers() {
 }
 
 #[tokio::test]
+async fn the_name_of_a_license_from_keygen_does_not_name_its_customer() {
+    let (server, _) = start().await;
+    let table = "name,key,maxMachines,email,policy\nSpring offer,C1B6DE-39A6E3-DE1529-8559A0,3,ann@a.example,pro";
+    let license = server.get(&imported(&server, table).await).await.expect(200);
+    assert_eq!(license["customer"]["name"], "ann@a.example");
+}
+
+#[tokio::test]
 async fn an_update_takes_nothing_from_a_paid_license_by_guess() {
     let (server, _) = start().await;
     let desk = json!({"product": "coditect", "code": "desk", "name": "Desk", "seat": "activation"});

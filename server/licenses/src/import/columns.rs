@@ -102,17 +102,19 @@ impl Columns {
                 .chain(chosen.iter().flatten().copied());
             all.any(|field| fields.contains(&field))
         };
-        let is_of_users = table.headings.iter().any(|heading| letters(heading) == "userid");
+        let has_heading = |name: &str| table.headings.iter().any(|heading| letters(heading) == name);
+        let is_of_users = has_heading("userid");
         let has_email = is_given(&[Field::Email]);
         let has_customer = has_email || (is_given(&[Field::Reference]) && !is_of_users);
-        let has_full_refunds = table.headings.iter().any(|heading| letters(heading) == "fullyrefunded");
         for (at, (field, rank)) in known {
             let field = match &*letters(&table.headings[at]) {
                 // A shop's guests have an address, but no account.
                 "userid" if has_email => Field::Ignore,
                 "useremail" if !has_customer => Field::Email,
                 // It then includes partial refunds.
-                "refunded" if has_full_refunds => Field::Ignore,
+                "refunded" if has_heading("fullyrefunded") => Field::Ignore,
+                // In Keygen, it is the license's label.
+                "name" if has_customer && has_heading("maxmachines") => Field::Ignore,
                 _ => field,
             };
             let Some(first) = self.place(field).filter(|_| self.is_taken(field)) else {

@@ -55,9 +55,10 @@ impl NewLicenses {
             (None, None) => terms.term.map(|_| ledger.at()),
             (start, _) => start,
         };
-        if let (Some(When::FromNow(_)), Some(problem)) = (terms.ends, today_is_unknown(api, ledger)) {
-            let field = if terms.term.is_some() { Field::Term } else { Field::Ends };
-            row.refuse(field, problem.to_owned());
+        if let Some(problem) = today_is_unknown(api, ledger) {
+            for field in terms.counted_from_today() {
+                row.refuse(field, problem.to_owned());
+            }
         }
         if past_end.is_some() {
             row.note("Some new licenses have ended already");

@@ -43,6 +43,7 @@ pub(super) struct Terms {
     pub(super) starts: Option<At>,
     /// Whether the start is only the day of the purchase, which is not compared with a stored start.
     pub(super) is_start_assumed: bool,
+    is_start_from_now: bool,
     pub(super) ends: Option<When>,
     /// How long the license runs from its start, if it has no end.
     pub(super) term: Option<jiff::Span>,
@@ -75,7 +76,7 @@ impl<'a> Reader<'a> {
     pub(super) fn read(&self, row: Row<'_>) -> Terms {
         let start = self.calendar.read(row, Field::Starts);
         let rank = row.sheet.heading(Field::Starts).and_then(meaning);
-        let seats = self.seats(row);
+        let (seats, is_start_from_now) = (self.seats(row), matches!(start, Some(When::FromNow(_))));
         let mut terms = Terms {
             key: key::read(row),
             quantity: match seats {
@@ -85,7 +86,8 @@ impl<'a> Reader<'a> {
             seats,
             entitlements: row.read(Field::Entitlements, entitlements),
             starts: start.and_then(When::at),
-            is_start_assumed: rank.is_some_and(|(_, rank)| rank > 0) || matches!(start, Some(When::FromNow(_))),
+            is_start_assumed: rank.is_some_and(|(_, rank)| rank > 0) || is_start_from_now,
+            is_start_from_now,
             ends: self.calendar.read(row, Field::Ends),
             term: None,
             first_use_term: row.read(Field::FirstUseTerm, |text| duration(text, 36_600)),
@@ -200,6 +202,18 @@ impl<'a> Reader<'a> {
 }
 
 impl Terms {
+    /// The fields whose dates are counted from today.
+    pub(super) fn counted_from_today(&self) -> impl Iterator<Item = Field> {
+        let is_from_now = |when| matches!(when, Some(When::FromNow(_)));
+        let end = if self.term.is_some() { Field::Term } else { Field::Ends };
+        let fields = [
+            (Field::Starts, self.is_start_from_now),
+            (end, is_from_now(self.ends)),
+            (Field::UpdatesUntil, is_from_now(self.updates_until)),
+        ];
+        fields.into_iter().filter_map(|(field, is)| is.then_some(field))
+    }
+
     /// Whether the row gives no right to a new license.
     pub(super) fn is_void(&self) -> bool {
         matches!(self.status, Some(Status::Blocked | Status::Cancelled))
