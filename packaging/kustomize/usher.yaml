@@ -63,6 +63,7 @@ metadata:
   annotations:
     usher/replicas: "3"
     usher/seal-key: "none"
+    usher/seal-file: "none"
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow

@@ -219,9 +219,10 @@ def test_the_seal_key_stays_while_the_statefulset_is_missing(cluster, way):
     change(seal={"secret": "seal1"})
     cluster.wait_for()
     cluster.kubectl(f"{DELETE} --cascade=orphan")
-    with refused_as_dropped_key():
-        change(storage={"size": "20Gi"})
-    assert cluster.kubectl("get statefulsets -o name") == ""
+    for seal in ({}, {"decrypt": True}, {"kmsKey": KMS_KEY}):
+        with refused_as_dropped_key():
+            change(storage={"size": "20Gi"}, seal=seal)
+        assert cluster.kubectl("get statefulsets -o name") == ""
     change(storage={"size": "20Gi"}, seal={"secret": "seal1"})
 
 

@@ -16,6 +16,15 @@
 {{- $key }}
 {{- end }}
 
+{{/* "mounted" if a pod's spec mounts the seal key's file, or nothing. */}}
+{{- define "usher.sealFile" -}}
+{{- $state := "" }}
+{{- range (first .containers).volumeMounts }}
+  {{- if hasPrefix "/run/usher/seal" (toString .mountPath) }}{{ $state = "mounted" }}{{ end }}
+{{- end }}
+{{- $state }}
+{{- end }}
+
 {{/* What the volumes may still need, as JSON: the `setting`, the key's `file`, and an `oldSecret` other than seal.secret. */}}
 {{- define "usher.sealNeeds" -}}
 {{- $name := include "usher.name" . }}
@@ -47,17 +56,14 @@
 
 {{/* Refuses pods without the seal key of the installed ones. Takes the context and the new pod's spec. */}}
 {{- define "usher.checkSeal" -}}
-{{- $container := first (last .).containers }}
+{{- $pod := last . }}
 {{- with first . }}
 {{- $needs := include "usher.sealNeeds" . | fromJson }}
 {{- $hasSetting := not $needs.setting }}
-{{- range $container.env }}
+{{- range (first $pod.containers).env }}
   {{- $hasSetting = or $hasSetting (eq (toString .name) "USHER_SEAL__KEY") }}
 {{- end }}
-{{- $hasFile := not $needs.file }}
-{{- range $container.volumeMounts }}
-  {{- $hasFile = or $hasFile (hasPrefix "/run/usher/seal" (toString .mountPath)) }}
-{{- end }}
+{{- $hasFile := or (not $needs.file) (include "usher.sealFile" $pod) }}
 {{- if and (not (and $hasSetting $hasFile)) (ne (toString .Values.rollout) "forced") }}
   {{- $advice := "Keep the seal values. To stop sealing or use another kind of key, first upgrade with both the old key and seal.decrypt or the new key, and wait until all pods have restarted and are ready. If the volumes are not encrypted, use rollout=forced" }}
   {{- fail (printf "this change removes the seal key, which the volumes may still need. %s" $advice) }}

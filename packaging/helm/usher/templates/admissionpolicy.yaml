@@ -115,10 +115,15 @@ spec:
       expression: >-
         'file:/run/usher/seal/key' in variables.oldSealKeys || variables.isRollingOut
         && variables.oldServers.exists(c, c.?volumeMounts.orValue([]).exists(m, m.mountPath.startsWith('/run/usher/seal')))
+    - name: budgetDropsSealKey
+      expression: >-
+        !(variables.budgetSealKey in ['none', 'off']) && dyn(object).metadata.?annotations[?'usher/seal-key'].orValue('') == 'none'
+        || variables.budgetSealKey == 'file:/run/usher/seal/key'
+        && dyn(object).metadata.?annotations[?'usher/seal-file'].orValue('') == 'none'
     - name: dropsSealKey
       expression: >-
         request.operation == 'UPDATE' && request.resource.group == 'policy'
-        ? !(variables.budgetSealKey in ['none', 'off']) && dyn(object).metadata.?annotations[?'usher/seal-key'].orValue('') == 'none'
+        ? variables.budgetDropsSealKey
         : variables.needsSealKey
         && !dyn(object).spec.template.spec.containers.exists(c, c.?env.orValue([]).exists(e, e.name == 'USHER_SEAL__KEY')
         && (!variables.needsSealFile || c.?volumeMounts.orValue([]).exists(m, m.mountPath.startsWith('/run/usher/seal'))))

@@ -6,7 +6,9 @@ metadata:
   annotations:
     usher/replicas: {{ quote .Values.replicas }}
     usher/admission-policy: {{ include "usher.policy" . }}
-    usher/seal-key: {{ include "usher.sealKey" (include "usher.server" . | fromYaml).spec | default "none" | quote }}
+    {{- $pod := (include "usher.server" . | fromYaml).spec }}
+    usher/seal-key: {{ include "usher.sealKey" $pod | default "none" | quote }}
+    usher/seal-file: {{ include "usher.sealFile" $pod | default "none" | quote }}
     {{- with include "usher.forcedAt" . }}
     {{- . | nindent 4 }}
     {{- end }}
