@@ -23,7 +23,7 @@ export function CustomerSelect(props: {
       label="Customer"
       placeholder="Search by name, e-mail or reference"
       searchable
-      nothingFoundMessage="No customer found"
+      nothingFoundMessage="No customer found. Create it under Customers first."
       onSearchChange={setSearch}
       filter={({ options }) => options}
       data={known.map(({ id, name, reference }) => ({ value: id, label: reference ? `${name} (${reference})` : name }))}

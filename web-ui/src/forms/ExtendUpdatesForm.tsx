@@ -37,7 +37,7 @@ export function ExtendUpdatesForm({ license, onClose }: { license: License; onCl
     >
       <TextInput
         label="Updates until"
-        description={`Now ${until ? dateText(until, UTC) : 'forever'}. Builds released after this day, in UTC, are refused.`}
+        description={`Now ${until ? dateText(until, UTC) : 'forever'}. Builds released after this day, in UTC, are refused if they state their release date.`}
         type="date"
         data-autofocus
         {...form.getInputProps('updates_until')}

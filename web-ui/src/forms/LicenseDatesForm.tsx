@@ -38,7 +38,7 @@ export function DateInputs({
       />
       <TextInput
         label="Updates until"
-        description={`Builds released after this day, in UTC, are refused. Leave empty ${daysOfPlan ? `for the plan's ${daysOfPlan} days` : 'to allow all'}.`}
+        description={`Builds released after this day, in UTC, are refused if they state their release date. Leave empty ${daysOfPlan ? `for the plan's ${daysOfPlan} days` : 'to allow all'}.`}
         type="date"
         {...form.getInputProps('updates_until')}
       />
