@@ -1,11 +1,19 @@
 //! Buyers sign up with stand-ins for Google and GitHub.
 
+use std::sync::Arc;
+use std::time::Duration;
+
+use licensing::document::Collection;
+use licensing::ledger::Ledger;
 use raft::seams::Clock;
 use serde_json::{Value, json};
+use usher_node::metrics::Metrics;
+use usher_node::outbox::Worker;
+use usher_people::sign_up::prune;
 
 use crate::identity::{Browser, add, claims, error_of, login_of};
 use crate::provider::{CLIENT, Key, Provider, with};
-use crate::support::{Answer, MovableClock, TestServer, text};
+use crate::support::{Answer, MovableClock, Options, TestServer, leap, text, until};
 
 const ORDER: &str = "/buy?seats=5";
 const JOIN: &str = "/?join_team";
@@ -23,7 +31,11 @@ struct Shop {
 
 impl Shop {
     async fn open(kind: &str) -> Self {
-        let (server, key) = (TestServer::start().await, Key::new("first"));
+        Self::on(TestServer::start().await, kind).await
+    }
+
+    async fn on(server: TestServer, kind: &str) -> Self {
+        let key = Key::new("first");
         let provider = Provider::start(&[&key]).await;
         let id = add(
             &server,
@@ -209,4 +221,56 @@ async fn a_team_that_signed_up_has_at_most_fifty_people_more_than_seats() {
     shop.call(&eve, "POST", "/people", member(51))
         .await
         .problem(409, "CONFLICT");
+}
+
+#[tokio::test]
+async fn links_and_counts_are_deleted_when_they_are_obsolete_and_no_earlier() {
+    const HOUR: Duration = Duration::from_secs(3_600);
+    let clock = Arc::new(MovableClock::default());
+    let options = Options {
+        clock: clock.clone(),
+        ..Options::default()
+    };
+    let shop = Shop::on(TestServer::with(options).await, "google").await;
+    let server = &shop.server;
+    let smtp = json!({"host": "127.0.0.1", "port": 1, "tls": "none", "from": "usher@example.com"});
+    for (path, body) in [
+        ("/mail/settings", smtp),
+        ("/sign-in/link", json!({"all_customers": true})),
+    ] {
+        Answer::of(server.request("PUT", path).json(&body)).await.expect(200);
+    }
+    login_of(&shop.sign_in(BOB, ORDER).await, ORDER);
+    let bob = format!("/people/{BOB}");
+    server.patch(&bob, json!({"reset_access": true})).await.expect(200);
+    let [ann, eve] = ["ann", "eve"].map(|name| json!({"name": name, "email": format!("{name}@example.com")}));
+    server.post("/customers", ann.clone()).await.expect(201);
+    for (path, who) in [("/sign-in/link", ann), ("/sign-up", eve)] {
+        let body = json!({"email": who["email"]});
+        server.public("POST", path, &body).await.expect(202);
+    }
+
+    let cluster = server.server.node().cluster();
+    let worker = Worker::new(cluster, &server.keys.secrets.lookup, &server.seams, &Metrics::new());
+    let all = [
+        "sign_in_links",
+        "email_links",
+        "access_resets",
+        "account_sign_ups",
+        "self_registered",
+    ];
+    let kept = async || {
+        prune::once(&worker).await.unwrap();
+        let has = |ledger: &Ledger, name| ledger.documents(Collection::named(name), None).next().is_some();
+        Vec::from_iter(all.into_iter().filter(|name| cluster.ledger(|it| has(it, name))))
+    };
+    until("all documents", async || (kept().await == all).then_some(())).await;
+    leap(server, &clock, HOUR).await;
+    assert_eq!(kept().await, all[1..]);
+    leap(server, &clock, 24 * HOUR).await;
+    assert_eq!(kept().await, all[2..]);
+    Answer::of(server.request("DELETE", &bob)).await.expect(204);
+    assert_eq!(kept().await, all[3..]);
+    leap(server, &clock, 365 * 24 * HOUR).await;
+    assert_eq!(kept().await, all[4..]);
 }

@@ -91,6 +91,11 @@ pub async fn clock_ahead(usher: &Path, data: &Path) -> Result<()> {
         (before..before + 600).contains(&corrected),
         "the cluster clock shows {corrected} after it was set back"
     );
+    let notice = until(&cluster, |seen| seen["notices"][0].as_str().map(str::to_owned)).await?;
+    ensure!(
+        notice.contains("The cluster clock was set back") && notice.contains("usher audit list --event changed"),
+        "the notice after the correction is: {notice}"
+    );
     println!("clock-ahead: the cluster followed only the confirmed time, and a recovery set it back");
     Ok(())
 }

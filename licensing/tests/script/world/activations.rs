@@ -76,6 +76,17 @@ impl World {
         self.outcome(&outcome)
     }
 
+    /// `extend-trial MACHINE DATE`
+    pub(super) fn extend_trial(&mut self, words: &Words) -> Vec<String> {
+        let extend = Command::ExtendTrial {
+            license: self.latest(),
+            activation: self.kept.permits[words.plain(1)].activation,
+            ends_at: date(words.plain(2), self.now).unwrap(),
+        };
+        let outcome = self.propose(Actor::System, words, extend);
+        self.outcome(&outcome)
+    }
+
     /// `grant PLAN serial=N`, with the words of a plan.
     pub(super) fn grant(&mut self, words: &Words) -> Vec<String> {
         let (id, mut terms) = (LicenseId::from_bytes(bytes("vendor")), default_terms());

@@ -84,6 +84,7 @@ impl World {
             "activate" => self.activate(words),
             "check" => self.check(words),
             "deactivate" => self.deactivate(words),
+            "extend-trial" => self.extend_trial(words),
             "grant" => self.grant(words),
             "back-up" | "restore" => self.copy(words),
             "take" => self.take(words),

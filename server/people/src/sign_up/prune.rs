@@ -19,14 +19,15 @@ const PAUSE: Duration = Duration::from_secs(1_000);
 pub async fn run(worker: Worker) {
     loop {
         if worker.leads_after(PAUSE).await
-            && let Err(error) = prune(&worker).await
+            && let Err(error) = once(&worker).await
         {
             tracing::warn!(%error, "could not delete expired sign-up links");
         }
     }
 }
 
-async fn prune(worker: &Worker) -> Result<(), CommitError> {
+/// Deletes what is obsolete now.
+pub async fn once(worker: &Worker) -> Result<(), CommitError> {
     let now = worker.now();
     delete::<Link>(worker, |link| link.value.expires_at <= now).await?;
     // A link can be newer than `now`.
