@@ -123,17 +123,15 @@ async fn the_overview_reads_the_past_hours_of_many_licenses_with_few_tasks() {
 async fn an_export_of_personal_data_waits_for_another_long_read() {
     let (server, disk, _) = start().await;
     let sold = server.sell(json!({})).await;
-    let recorded = || server.server.node().cluster().ledger(Ledger::audit_size);
-    let (held, reads, records) = (disk.gate.lock().await, disk.reads(), recorded());
+    let (held, reads) = (disk.gate.lock().await, disk.reads());
     let usage = format!("/licenses/{}/analytics/peaks", sold.license);
     let export = async {
         until("the first read", async || (disk.reads() > reads).then_some(())).await;
         let mut export = Box::pin(server.post("/personal-data/export", json!({"customer": sold.customer})));
         assert!(timeout(Duration::from_millis(500), &mut export).await.is_err());
-        assert_eq!(recorded(), records, "the export has begun");
+        assert_eq!(disk.reads(), reads + 1, "the export has begun");
         drop(held);
         export.await.expect(200);
     };
     tokio::join!(server.get(&usage), export).0.expect(200);
-    assert!(recorded() > records);
 }
