@@ -56,9 +56,27 @@ async fn a_similar_reference_or_an_equal_name_does_not_merge_customers() {
 #[tokio::test]
 async fn the_name_of_a_license_from_keygen_does_not_name_its_customer() {
     let (server, _) = start().await;
-    let table = "name,key,maxMachines,email,policy\nSpring offer,C1B6DE-39A6E3-DE1529-8559A0,3,ann@a.example,pro";
-    let license = server.get(&imported(&server, table).await).await.expect(200);
-    assert_eq!(license["customer"]["name"], "ann@a.example");
+    for (number, (headings, owner, is_named)) in (1..).zip([
+        ("name,key,maxMachines,email", "ann@a.example", false),
+        ("name,key,maxMachines,userEmail", "bob@b.example", false),
+        ("name,key,maxMachines,userId", "u-17", false),
+        ("Name,Key,Max machines,E-mail", "cy@c.example", true),
+    ]) {
+        let name = format!("Offer {number}");
+        let table = format!("{headings},policy\n{name},C1B6DE-39A6E3-DE1529-8559A{number},3,{owner},pro");
+        let license = server.get(&imported(&server, &table).await).await.expect(200);
+        assert_eq!(license["customer"]["name"] == name, is_named, "{headings}");
+    }
+}
+
+#[tokio::test]
+async fn a_start_that_counts_from_today_does_not_move_the_end_of_an_existing_license() {
+    let (server, _) = start().await;
+    let license = imported(&server, "License,Reference,Plan,Starts,Term\nL1,R1,pro,2020-03-01,50y").await;
+    let end = async || server.get(&license).await.expect(200)["expires_at"].clone();
+    let before = end().await;
+    update(&server, "License,Reference,Plan,Starts,Term\nL1,R1,pro,5d,50y").await;
+    assert_eq!(end().await, before);
 }
 
 #[tokio::test]

@@ -11,6 +11,9 @@ use super::headings::{Field, ONLY_EXPORTED, may_be_terms, meaning};
 use super::report::{ImportColumn, ImportOption};
 use super::request::{ColumnChoice, ImportRequest};
 
+/// Attributes of a license in Keygen, in its spelling.
+const KEYGEN: [&str; 3] = ["name", "key", "maxMachines"];
+
 /// How many different values of a column a preview shows.
 const SAMPLES_MAX: usize = 3;
 
@@ -106,6 +109,9 @@ impl Columns {
         let is_of_users = has_heading("userid");
         let has_email = is_given(&[Field::Email]);
         let has_customer = has_email || (is_given(&[Field::Reference]) && !is_of_users);
+        let is_of_keygen = KEYGEN
+            .iter()
+            .all(|name| table.headings.iter().any(|heading| heading == name));
         for (at, (field, rank)) in known {
             let field = match &*letters(&table.headings[at]) {
                 // A shop's guests have an address, but no account.
@@ -113,8 +119,8 @@ impl Columns {
                 "useremail" if !has_customer => Field::Email,
                 // It then includes partial refunds.
                 "refunded" if has_heading("fullyrefunded") => Field::Ignore,
-                // In Keygen, it is the license's label.
-                "name" if has_customer && has_heading("maxmachines") => Field::Ignore,
+                // It is the license's label.
+                "name" if is_of_keygen => Field::Ignore,
                 _ => field,
             };
             let Some(first) = self.place(field).filter(|_| self.is_taken(field)) else {

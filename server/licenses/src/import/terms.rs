@@ -156,7 +156,9 @@ impl<'a> Reader<'a> {
             .map(|term| self.calendar.after(terms.starts.unwrap_or(self.calendar.now), term))
         {
             None => terms.ends = Some(When::Never),
-            Some(Ok(end)) if terms.starts.is_some() => (terms.ends, terms.term) = (Some(When::At(end)), None),
+            Some(Ok(end)) if terms.starts.is_some() && !terms.is_start_from_now => {
+                (terms.ends, terms.term) = (Some(When::At(end)), None);
+            }
             Some(Ok(end)) => terms.ends = Some(When::FromNow(end)),
             Some(Err(problem)) => row.refuse(Field::Term, problem),
         }
