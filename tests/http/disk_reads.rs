@@ -95,18 +95,23 @@ async fn the_overview_reads_the_past_hours_of_many_licenses_with_few_tasks() {
         let seat = server.acquire(&key, "laptop-fingerprint").await.expect(200);
         text(&seat["session_id"])
     });
-    for session in join_all(used).await {
-        server.release(&session).await.expect(200);
-    }
+    let sessions = join_all(used).await;
     let cluster = server.server.node().cluster();
-    for _ in 0..2 {
+    let pass_an_hour = async || {
         let closed_to = cluster.ledger(Ledger::hours_closed_to);
         leap(&server, &clock, HOUR).await;
         until("a closed hour", async || {
             (cluster.ledger(Ledger::hours_closed_to) > closed_to).then_some(())
         })
         .await;
+    };
+    // With two hours for each license, a task ends before the last one that it was given.
+    pass_an_hour().await;
+    for session in sessions {
+        server.release(&session).await.expect(200);
     }
+    pass_an_hour().await;
+    pass_an_hour().await;
 
     let before = disk.reads();
     let summary = until("the past hours", async || {
@@ -123,15 +128,22 @@ async fn the_overview_reads_the_past_hours_of_many_licenses_with_few_tasks() {
 async fn an_export_of_personal_data_waits_for_another_long_read() {
     let (server, disk, _) = start().await;
     let sold = server.sell(json!({})).await;
-    let (held, reads) = (disk.gate.lock().await, disk.reads());
-    let usage = format!("/licenses/{}/analytics/peaks", sold.license);
-    let export = async {
-        until("the first read", async || (disk.reads() > reads).then_some(())).await;
-        let mut export = Box::pin(server.post("/personal-data/export", json!({"customer": sold.customer})));
-        assert!(timeout(Duration::from_millis(500), &mut export).await.is_err());
-        assert_eq!(disk.reads(), reads + 1, "the export has begun");
-        drop(held);
-        export.await.expect(200);
-    };
-    tokio::join!(server.get(&usage), export).0.expect(200);
+    let peaks = format!("/licenses/{}/analytics/peaks", sold.license);
+    // A background task may read at the same time.
+    until("an export that reads nothing while it waits", async || {
+        let (held, before) = (disk.gate.lock().await, disk.reads());
+        let export = async {
+            until("the first read", async || (disk.reads() > before).then_some(())).await;
+            let mut export = Box::pin(server.post("/personal-data/export", json!({"customer": sold.customer})));
+            assert!(timeout(Duration::from_millis(500), &mut export).await.is_err());
+            let reads = disk.reads() - before;
+            drop(held);
+            export.await.expect(200);
+            reads
+        };
+        let (long_read, reads) = tokio::join!(server.get(&peaks), export);
+        long_read.expect(200);
+        (reads == 1).then_some(())
+    })
+    .await;
 }

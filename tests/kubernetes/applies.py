@@ -178,7 +178,7 @@ def test_values_add_to_what_the_module_renders(cluster, home):
     plain, emptied, replaced, added, named = (module.rendered(home, states[name]) for name in [*cases, "named"])
 
     # A restore has more time to start.
-    changed = {"usher/checksum", "usher/seal-key", "startupProbe"}
+    changed = {"usher/checksum", "usher/seal-key", "usher/seal-file", "startupProbe"}
     lost = {fact for fact in facts(plain) - facts(added) if not changed & set(fact)}
     assert lost == set()
     assert {"10.0.0.0/8", "internal", "192.0.2.0/24", "8443", "extra"} <= {fact[-1] for fact in facts(added)}
