@@ -262,7 +262,8 @@ async fn links_and_counts_are_deleted_when_they_are_obsolete_and_no_earlier() {
     let kept = async || {
         prune::once(&worker).await.unwrap();
         let has = |ledger: &Ledger, name| ledger.documents(Collection::named(name), None).next().is_some();
-        Vec::from_iter(all.into_iter().filter(|name| cluster.ledger(|it| has(it, name))))
+        let kept = all.into_iter().filter(|name| cluster.ledger(|it| has(it, name)));
+        kept.collect::<Vec<_>>()
     };
     until("all documents", async || (kept().await == all).then_some(())).await;
     leap(server, &clock, HOUR).await;
