@@ -64,6 +64,7 @@ class SharedSeat(SeatKeeper):
         # The message of the plan for which the seat was given back, and the last one that was printed.
         self._excluded = self._printed = ""
         self._recording = threading.Lock()
+        self._writing = threading.Lock()
         self._recorded: Seat | None = None
         self._ended = threading.Event()
         self._turn = threading.Thread(target=self._take_turn, name="shared-seat", daemon=True)
@@ -184,6 +185,11 @@ class SharedSeat(SeatKeeper):
         return False
 
     def _write(self) -> None:
+        """The SDK's thread writes too. Without the lock, a state that was read earlier could be written later."""
+        with self._writing:
+            self._write_state()
+
+    def _write_state(self) -> None:
         self._record_revocation()  # First, so that `allow_request` works as soon as a caller sees the state.
         excluded = refusal(Feature.REST_API, self, self._environment) or ("" if self.entitled else self._excluded)
         detail = seat_words.lost(SessionRevoked(""), self.way_on) if self._is_blocked() else self.sentence()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import threading
 from pathlib import Path
 
 import pytest
@@ -97,3 +98,20 @@ def test_a_server_that_the_plan_excludes_says_so_and_holds_no_seat(
                 eventually(lambda: seat.standing()[0])
         finally:
             seat.end()
+
+
+def test_an_earlier_state_does_not_replace_a_later_one(monkeypatch: pytest.MonkeyPatch) -> None:
+    seat = shared_seat.SharedSeat(os.environ)
+    report = threading.Thread(target=seat._write)
+
+    def sentence() -> str:
+        if threading.current_thread() is report:
+            return "Offline."
+        report.start()
+        report.join(0.2)
+        return "Licensed."
+
+    monkeypatch.setattr(seat, "sentence", sentence)
+    seat._write()
+    report.join()
+    assert seat.standing()[1] == "Offline."
