@@ -56,7 +56,7 @@ test('a_dropped_workbook_is_imported_as_it_is_continued_and_updated', async ({ p
   await page.getByLabel('“Gold” in Tier means').selectOption('studio:team');
   await page.getByLabel('“Sticker” in Tier means').selectOption('Leave these rows out');
   await page.getByText('Preview of 1 license').waitFor();
-  await page.getByText('problem').waitFor({ state: 'detached' });
+  await expect(page.getByText('problem')).toHaveCount(0);
 });
 
 test('a_table_is_checked_imported_and_exported_again', async ({ page, server }) => {
