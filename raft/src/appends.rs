@@ -9,6 +9,8 @@
 //! it gets the next ones after a pause. One append and one sync then serve several entries. A caller ends the pause.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -96,35 +98,52 @@ impl Sent {
         let is_behind = append.leader_commit.is_some_and(|commit| commit.index() > last);
         Some(Self { last, is_behind })
     }
+}
 
-    /// Waits until the next append is due. This one has just been acknowledged.
-    async fn wait(self, machine: &Machine, forwarders: &Forwarders, follower: NodeId) {
-        if forwarders.calls_at(follower) == Some(Calls::Acquires) {
-            let _late = timeout(COMMIT_WITHIN, machine.wait_applied(self.last)).await;
-        } else if !self.is_behind && machine.applied() >= self.last {
-            let _none = timeout(SPARE_PAUSE, forwarders.wait_for_calls_at(follower)).await;
+/// The pace of the appends to one follower.
+pub(crate) struct Pace {
+    machine: Machine,
+    forwarders: Arc<Forwarders>,
+    follower: NodeId,
+    /// What was applied when its last answer arrived. A later look could see a commit that this answer has made.
+    applied_at_answer: AtomicU64,
+}
+
+impl Pace {
+    pub(crate) fn new(machine: Machine, forwarders: Arc<Forwarders>, follower: NodeId) -> Arc<Self> {
+        Arc::new(Self {
+            machine,
+            forwarders,
+            follower,
+            applied_at_answer: AtomicU64::new(0),
+        })
+    }
+
+    /// Must be called before openraft gets the answer.
+    pub(crate) fn note_answer(&self) {
+        self.applied_at_answer.store(self.machine.applied(), Relaxed);
+    }
+
+    /// Waits until the next append is due. `sent` has just been acknowledged.
+    async fn wait_after(&self, sent: Sent) {
+        if self.forwarders.calls_at(self.follower) == Some(Calls::Acquires) {
+            let _late = timeout(COMMIT_WITHIN, self.machine.wait_applied(sent.last)).await;
+        } else if !sent.is_behind && self.applied_at_answer.load(Relaxed) >= sent.last {
+            let _none = timeout(SPARE_PAUSE, self.forwarders.wait_for_calls_at(self.follower)).await;
         }
     }
 }
 
 /// Takes each of `appends` when it is due. openraft builds it at that moment, with all entries and the newest commit.
-pub(crate) fn when_due(
-    appends: impl Stream<Item = Append> + Unpin,
-    machine: Machine,
-    forwarders: Arc<Forwarders>,
-    follower: NodeId,
-) -> impl Stream<Item = Append> {
-    stream::unfold(
-        (appends, machine, forwarders, None::<Sent>),
-        move |(mut appends, machine, forwarders, sent)| async move {
-            if let Some(sent) = sent {
-                sent.wait(&machine, &forwarders, follower).await;
-            }
-            let append = appends.next().await?;
-            let sent = Sent::of(&append);
-            Some((append, (appends, machine, forwarders, sent)))
-        },
-    )
+pub(crate) fn when_due(appends: impl Stream<Item = Append> + Unpin, pace: Arc<Pace>) -> impl Stream<Item = Append> {
+    stream::unfold((appends, pace, None), |(mut appends, pace, sent)| async move {
+        if let Some(sent) = sent {
+            pace.wait_after(sent).await;
+        }
+        let append = appends.next().await?;
+        let sent = Sent::of(&append);
+        Some((append, (appends, pace, sent)))
+    })
 }
 
 #[cfg(test)]
@@ -174,51 +193,57 @@ mod tests {
     }
 
     /// The commits that the appends report. Each has one entry, and is built when it is taken.
-    async fn commits() -> (impl Stream<Item = Option<LogId>> + Unpin, Machine, Arc<Forwarders>) {
+    async fn commits() -> (impl Stream<Item = Option<LogId>> + Unpin, Arc<Pace>) {
         let machine = Machine::open(Arc::new(MemoryDisk::new().unwrap())).await.unwrap();
-        let (leader, forwarders) = (machine.clone(), Arc::<Forwarders>::default());
+        let (leader, pace) = (machine.clone(), Pace::new(machine, Arc::default(), FOLLOWER));
         let appends = stream::iter(1..).map(move |index| Append {
             vote: Vote::new_committed(1, 1),
             prev_log_id: Some(id(index - 1)),
             entries: vec![LogEntry::new_blank(id(index))],
             leader_commit: leader.applied_id(),
         });
-        let due = when_due(appends, machine.clone(), Arc::clone(&forwarders), FOLLOWER);
-        (Box::pin(due.map(|append| append.leader_commit)), machine, forwarders)
+        let due = when_due(appends, Arc::clone(&pace));
+        (Box::pin(due.map(|append| append.leader_commit)), pace)
     }
 
     #[tokio::test(start_paused = true)]
     async fn only_a_follower_that_commits_do_not_need_gets_a_pause() {
         // What was applied when entry 1 was sent, and when it was acknowledged.
         for (before, after, has_pause) in [(0, 1, true), (1, 3, true), (0, 0, false), (2, 2, false)] {
-            let ((mut commits, machine, _), begun) = (commits().await, Instant::now());
-            for applied in [before, after] {
-                machine.apply_offline(id(applied), Payload::Blank);
-                commits.next().await;
-            }
+            let ((mut commits, pace), begun) = (commits().await, Instant::now());
+            pace.machine.apply_offline(id(before), Payload::Blank);
+            commits.next().await;
+            pace.machine.apply_offline(id(after), Payload::Blank);
+            pace.note_answer();
+            // The acknowledgement may commit the entry before the next append is taken.
+            pace.machine.apply_offline(id(after + 1), Payload::Blank);
+            commits.next().await;
             assert_eq!(begun.elapsed(), SPARE_PAUSE * u32::from(has_pause), "{before} {after}");
         }
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_call_at_the_follower_ends_its_pause() {
-        let (mut commits, machine, forwarders) = commits().await;
+        let (mut commits, pace) = commits().await;
         commits.next().await;
-        machine.apply_offline(id(1), Payload::Blank);
+        pace.machine.apply_offline(id(1), Payload::Blank);
+        pace.note_answer();
         for (asker, is_due) in [(NodeId::new(3), false), (FOLLOWER, true)] {
-            forwarders.note(asker, &Request::ReadIndex);
+            pace.forwarders.note(asker, &Request::ReadIndex);
             assert_eq!(commits.next().now_or_never().is_some(), is_due);
         }
     }
 
     #[tokio::test(start_paused = true)]
     async fn an_append_reports_the_commit_of_the_one_before_unless_that_is_slow_or_not_awaited() {
-        let (mut commits, machine, forwarders) = commits().await;
-        forwarders.times().insert((FOLLOWER, Calls::Acquires), Instant::now());
+        let (mut commits, pace) = commits().await;
+        pace.forwarders
+            .times()
+            .insert((FOLLOWER, Calls::Acquires), Instant::now());
         assert_eq!(commits.next().now_or_never(), Some(Some(None)));
 
         assert_eq!(commits.next().now_or_never(), None);
-        machine.apply_offline(id(1), Payload::Blank);
+        pace.machine.apply_offline(id(1), Payload::Blank);
         assert_eq!(commits.next().now_or_never(), Some(Some(Some(id(1)))));
 
         let without_commit = timeout(COMMIT_WITHIN * 2, commits.next()).await;

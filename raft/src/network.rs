@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use futures::stream::{BoxStream, Stream};
+use futures::stream::{BoxStream, Stream, StreamExt};
 use licensing::id::NodeId;
 use openraft::OptionalSend;
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
@@ -20,7 +20,7 @@ use openraft::raft::{
 };
 use storage::snapshot::Snapshot as SnapshotFile;
 
-use crate::appends::{Append, when_due};
+use crate::appends::{Append, Pace, when_due};
 use crate::link::{CallError, Link};
 use crate::machine::Machine;
 use crate::peers::Peers;
@@ -143,9 +143,10 @@ impl RaftNetworkV2<TypeConfig> for Client {
     where
         S: Stream<Item = Append> + OptionalSend + Unpin + 'static,
     {
-        let forwarders = Arc::clone(&self.peers.forwarders);
-        let appends = Box::pin(when_due(appends, self.machine.clone(), forwarders, self.to));
-        stream_append_sequential(self, appends, option)
+        let pace = Pace::new(self.machine.clone(), Arc::clone(&self.peers.forwarders), self.to);
+        let appends = Box::pin(when_due(appends, Arc::clone(&pace)));
+        let answers = stream_append_sequential(self, appends, option);
+        Box::pin(async move { Ok(answers.await?.inspect(move |_| pace.note_answer()).boxed()) })
     }
 
     async fn vote(
