@@ -73,6 +73,7 @@ fn a_lost_row_is_noticed() {
         Table::Licenses,
         Table::ApiTokens,
         Table::People,
+        Table::Tickets,
     ] {
         let LoadError::Dangling { missing, .. } = without(table) else {
             panic!("{:?}", without(table))

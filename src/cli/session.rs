@@ -67,7 +67,7 @@ Example:
         #[arg(long)]
         reason: String,
     },
-    /// End all sessions that a job has left behind, for a scheduler's epilog
+    /// End all sessions and tickets that a job has left behind, for a scheduler's epilog
     #[command(after_help = "\
 Example:
   usher session end-job slurm-4711 --license lic_…
@@ -184,10 +184,13 @@ impl Noun {
                 return kind.list(&client, output, &paging, &filters).await;
             }
             Verb::EndJob { instance, license } => {
+                // Tickets first: the end of a session could give one of them its turn. Sessions end even if that fails.
+                let tickets = super::license::end_tickets(&client, &license, &instance).await;
                 let is_own = |session: &Value| session["client"]["instance"] == instance;
                 let ended = revoke_all(&client, (&license, &instance), is_own, "its job has ended").await?;
-                let said = format!("Sessions ended: {}.\n", ended.len());
-                return Ok(output.answer(&json!({"items": ended}), |_| said)?);
+                let tickets = tickets?;
+                let said = format!("Sessions ended: {}. Tickets ended: {}.\n", ended.len(), tickets.len());
+                return Ok(output.answer(&json!({"items": ended, "tickets": tickets}), |_| said)?);
             }
             Verb::Show { session } => KIND.get(&client, &session).await?,
             Verb::Revoke { session, reason } => {

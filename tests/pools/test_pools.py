@@ -30,7 +30,7 @@ os._exit(0)
 
 
 def wait_for_all_cores(pool: Pool) -> None:
-    pool.seat("large", CORES, wait=600).acquire()
+    pool.seat("large", CORES, wait=600, instance="slurm-4711").acquire()
 
 
 def test_every_job_runs_and_keeps_its_place_while_the_leader_is_killed(binary: Path, tmp_path: Path) -> None:
@@ -54,6 +54,25 @@ def test_what_is_saved_for_a_killed_job_goes_to_the_next_one(binary: Path, tmp_p
                 large.kill()
             # The killed job's ticket lapses only after the plan's six minutes.
             pool.seat("small", 4, wait=120).acquire().release()
+
+
+def test_a_schedulers_epilog_frees_what_is_saved_for_a_killed_job_at_once(binary: Path, tmp_path: Path) -> None:
+    with Cluster(binary, tmp_path / "cluster") as cluster:
+        pool = sell(cluster)
+        cluster.must("PUT", f"/licenses/{pool.license}/rules", {"patience_seconds": 0, "rules": []})
+        large = multiprocessing.get_context("spawn").Process(target=wait_for_all_cores, args=(pool,))
+        with pool.seat("running", 30), pool.seat("first-step", 4, instance="slurm-4711"):
+            large.start()
+            try:
+                until(lambda: cluster.must("GET", f"/licenses/{pool.license}/queue")["total"] == 1)
+            finally:
+                large.kill()
+            exported = cluster.must("POST", "/personal-data/export", {"customer": "EXAMPLE-1"})
+            assert exported["shares"][0]["instance"] == "slurm-4711"
+            for job, count in [("slurm-471", 0), ("slurm-4711", 1), ("slurm-4711", 0)]:
+                ended = cluster.command("session", "end-job", job, "--license", pool.license)
+                assert (len(ended["items"]), len(ended["tickets"])) == (count, count)
+            pool.seat("small", 34).acquire().release()
 
 
 @pytest.mark.parametrize("release", commits(data_format_max=2))

@@ -132,7 +132,7 @@ features! {
     V4 ExactCosts "limits": "a use that costs more than 4,294,967,294 of a unit is refused";
     V4 ManyUnits "pools": "more than 16 units or 64 counted features, and names that SDKs of 0.3.0 cannot send";
     V4 RuleSettings "pools": "rules that combine, rules for counted features, names in `license status`, and a summary of changed rules";
-    V4 JobQueue "pools": "only a process passes a saving, not its host; tickets are limited for each user; a ticket whose client is gone gets no turn";
+    V4 JobQueue "pools": "only a process passes a saving, not its host; tickets are limited for each user; a ticket whose client is gone gets no turn; `session end-job` also ends tickets";
     V4 OwnUnits "pools": "units that only a license has";
     V4 SystemUsers "pools": "seats counted by system user; a reservation serves only those who match it";
     V4 WholeGrants "sites": "grants with additions, large entitlements and unlimited seats for each pool; reports with units and activations; a revoked pool frees its activations";

@@ -223,6 +223,11 @@ impl Ledger {
         for ticket in sharing.queues.rows.iter() {
             self.check_license(RowKey::Ticket(ticket.no), ticket.license)?;
         }
+        let mut named = sharing.queues.instances.iter().map(|row| row.ticket);
+        if let Some(no) = named.find(|no| self.ticket(*no).is_none()) {
+            let (row, missing) = (RowKey::TicketInstance(no), RowKey::Ticket(no));
+            return Err(LoadError::Dangling { row, missing });
+        }
         for holding in sharing.holdings.rows.iter() {
             let (row, own) = (RowKey::Holding(holding.session), (holding.license, holding.holder));
             self.check_license(row, holding.license)?;

@@ -54,7 +54,7 @@ pub use types::demand::{Charge, Counter, Counts, Demand, Holding, Level, Request
 pub use types::facts::{Facts, Match, Network, Subject};
 pub use types::queue::{
     ABSENCE, Departure, Obstacle, QUEUE_SUMS_MAX, QueuePosition, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN,
-    Ticket, Turn,
+    Ticket, TicketInstance, Turn,
 };
 pub use types::rules::{
     Effect, GROUPS_MAX, Group, LicenseRules, Met, PRIORITY_MAX, Per, REMOVED_USERS, RULES_MAX, Rule, RuleKey, Rules,

@@ -12,7 +12,7 @@ use licensing::id::{ActivationNo, ApiTokenId, HolderKey, Seq, SessionNo, TicketN
 use licensing::loan::PutLoan;
 use licensing::row::Row;
 use licensing::seat::{Closing, Detail, EndCause};
-use licensing::sharing::{PutRules, RuleChanges};
+use licensing::sharing::{PutRules, RuleChanges, TicketInstance};
 use licensing::site::{GrantedAddition, PutGrant};
 use licensing::write::Write;
 
@@ -121,7 +121,7 @@ pub(super) fn commands() -> Vec<Command> {
     ]
 }
 
-pub(crate) fn rows() -> [Row; 7] {
+pub(crate) fn rows() -> [Row; 8] {
     [
         Row::SettingsOfPlan(SettingsOfPlan {
             plan: PLAN,
@@ -152,5 +152,9 @@ pub(crate) fn rows() -> [Row; 7] {
             mark: super::HOLDER,
         }),
         Row::ClockLag(licensing::cluster::ClockLag { since: super::AT }),
+        Row::TicketInstance(TicketInstance {
+            ticket: sharing::TICKET,
+            instance: "slurm-4711".into(),
+        }),
     ]
 }

@@ -22,7 +22,7 @@ use licensing::write::Write;
 
 use super::{AT, CUSTOMER, HASH, HOLDER, LATER, LICENSE, NOW, PLAN, PROVIDER, SESSION, loans, site, text};
 
-const TICKET: TicketNo = TicketNo::new(301);
+pub(super) const TICKET: TicketNo = TicketNo::new(301);
 const ADDITION: AdditionNo = AdditionNo::new(302);
 const ADDRESS: u128 = 0xffff_0a00_0007;
 const WAITED: Span = Span::from_secs(42);

@@ -31,7 +31,7 @@ pub async fn prepare(disk: Arc<dyn Disk>) -> Result<(), PrepareError> {
     if let Contents::Part { .. } = storage::contents(&*disk)? {
         return Err(PrepareError::NotEmpty);
     }
-    let machine = Machine::open(Arc::clone(&disk)).await?;
+    let machine = Box::pin(Machine::open(Arc::clone(&disk))).await?;
     let log = Log::open(disk).await?;
     if machine.applied_id().is_some() || !log.is_empty() {
         return Err(PrepareError::NotEmpty);

@@ -184,7 +184,11 @@ fn changes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> Vec<
         .chain(people)
         .chain(providers)
         .chain(records.tokens.iter().map(|id| Command::RevokeApiToken { id: *id }))
-        .chain(rows.tickets.iter().map(|row| Command::LeaveQueue { ticket: row.no }))
+        .chain(
+            rows.tickets
+                .iter()
+                .map(|(row, _)| Command::LeaveQueue { ticket: row.no }),
+        )
         .chain(seats)
         .chain(rules)
         .collect()

@@ -7,7 +7,7 @@ use licensing::command::Command;
 use licensing::id::{DocumentId, encode_base32};
 use licensing::people::{Identity, IdentityProvider, Login, Person, User};
 use licensing::seat::{Assignment, ClientInfo, Session};
-use licensing::sharing::{LicenseRules, Requester, Subject};
+use licensing::sharing::{LicenseRules, Requester, Subject, Ticket};
 use serde_json::{Value, json};
 use usher_api::auth::role::RoleName;
 use usher_api::http::problem::ApiError;
@@ -123,12 +123,7 @@ async fn add_rows(
         |it| it.1.clone(),
     )?;
     // A ticket can become a session between two pages, and is then exported twice rather than never.
-    lists.add(
-        |it| &mut it.shares,
-        &rows.tickets,
-        |it| number(it.no.get()),
-        |it| share(&it.demand.requester),
-    )?;
+    lists.add(|it| &mut it.shares, &rows.tickets, |it| number(it.0.no.get()), ticket)?;
     lists.add(
         |it| &mut it.shares,
         &rows.holdings,
@@ -217,6 +212,12 @@ fn license(row: &License) -> Value {
 
 fn client(client: Option<&ClientInfo>) -> Option<Value> {
     client.map(|it| json!({"hostname": it.hostname, "instance": it.instance, "app": it.app, "version": it.version, "os": it.os}))
+}
+
+fn ticket((it, instance): &(Ticket, Option<String>)) -> Value {
+    let mut shown = share(&it.demand.requester);
+    shown["instance"] = json!(instance);
+    shown
 }
 
 fn share(it: &Requester) -> Value {

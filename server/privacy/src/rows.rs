@@ -26,7 +26,8 @@ pub(crate) struct Rows {
     pub(crate) activations: Vec<Activation>,
     pub(crate) sessions: Vec<(Session, Option<User>)>,
     pub(crate) holdings: Vec<Holding>,
-    pub(crate) tickets: Vec<Ticket>,
+    /// Each with its instance.
+    pub(crate) tickets: Vec<(Ticket, Option<String>)>,
     pub(crate) assignments: Vec<Assignment>,
     /// Those of a customer, or those that name a person.
     pub(crate) rules: Vec<LicenseRules>,
@@ -116,7 +117,8 @@ impl Rows {
     async fn add_license(&mut self, api: &Api, id: LicenseId) {
         api.cluster().ledger(|ledger| {
             self.licenses.extend(ledger.license(id).cloned());
-            self.tickets.extend(ledger.tickets_of(id).cloned());
+            self.tickets
+                .extend(ledger.tickets_of(id).map(|it| with_instance(ledger, it)));
             let rules = ledger.rules(id).filter(|row| *row.rules != Rules::default());
             self.rules.extend(rules.cloned());
         });
@@ -153,7 +155,7 @@ impl Rows {
                         .as_deref()
                         .is_some_and(|user| whose.is_person(user, team))
                 });
-                self.tickets.extend(tickets.cloned());
+                self.tickets.extend(tickets.map(|it| with_instance(ledger, it)));
                 let names_them =
                     |row: &&LicenseRules| row.rules.subjects().any(|subject| is_named(whose, subject, team));
                 self.rules.extend(ledger.rules(id).filter(names_them).cloned());
@@ -169,4 +171,8 @@ pub(crate) fn team_of(ledger: &Ledger, license: LicenseId) -> Option<CustomerId>
 
 pub(crate) fn is_named(whose: &Whose, subject: &Subject, team: Option<CustomerId>) -> bool {
     matches!(subject, Subject::User(address) if accent_forms(address).iter().any(|form| whose.is_person(form, team)))
+}
+
+fn with_instance(ledger: &Ledger, ticket: &Ticket) -> (Ticket, Option<String>) {
+    (ticket.clone(), ledger.instance_of_ticket(ticket.no).map(str::to_owned))
 }

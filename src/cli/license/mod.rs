@@ -13,6 +13,7 @@ mod rules_import;
 mod rules_view;
 mod status;
 mod temporary;
+mod tickets;
 pub(super) mod time_zone;
 mod units;
 mod units_view;
@@ -34,6 +35,7 @@ use super::parse;
 use super::resource::{Kind, Listing, Paging, text};
 use crate::client::{Call, CallError, Client};
 use change::{Create, Update};
+pub(super) use tickets::end_tickets;
 use view::KIND;
 
 /// Manage licenses: each grants a number of seats of a plan until a date

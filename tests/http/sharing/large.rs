@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use licensing::row::Row;
 use serde_json::{Map, Value, json};
 
 use super::{Pool, WAIT, field_of};
@@ -257,6 +258,35 @@ async fn a_ticket_whose_connection_ends_is_passed_over_and_an_admin_ends_it() {
     let end = async || pool.server.post(&pool.path("end-ticket"), body.clone()).await;
     assert_eq!(end().await.expect(200)["total"], 1);
     end().await.problem(404, "NOT_FOUND");
+}
+
+#[tokio::test]
+async fn a_ticket_is_found_by_its_instance_which_ends_with_it() {
+    let pool = Pool::of_cores().await;
+    let running = pool.run("running", 8).await;
+    let ask = async |instance: &str| {
+        let body = json!({
+            "license_key": pool.sold.key, "hardware_id": format!("hardware-of-{instance}"),
+            "client": {"instance": instance}, "request_id": format!("{instance:_<22}"),
+        });
+        let call = pool.server.client.post(pool.server.url("/licenses/acquire"));
+        Answer::of(call.json(&body).header(WAIT.0, WAIT.1).header("Usher-Protocol", "2")).await
+    };
+    for instance in ["job-10", "job-1", "job-1"] {
+        ask(instance).await.expect(202);
+    }
+    let found = pool.server.get(&pool.path("queue?instance=job-1")).await.expect(200);
+    let [ticket] = &found["tickets"].as_array().unwrap()[..] else {
+        panic!("{found}")
+    };
+    assert_eq!((&ticket["instance"], &ticket["position"]), (&json!("job-1"), &json!(2)));
+
+    let end = json!({"id": ticket["id"]});
+    pool.server.post(&pool.path("end-ticket"), end).await.expect(200);
+    pool.server.release(&running).await.expect(200);
+    ask("job-10").await.expect(200);
+    let rows = pool.server.rows();
+    assert!(!rows.iter().any(|row| matches!(row, Row::TicketInstance(_))));
 }
 
 #[tokio::test]

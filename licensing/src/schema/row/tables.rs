@@ -58,6 +58,7 @@ macro_rules! tables {
             45 "erasures" Erasures since V4: erasure::Erasure(no: Seq) in erasures;
             46 "session_computers" SessionComputers since V4: seat::SessionComputer(session: SessionNo) in machines.computers;
             47 "clock_lag" ClockLag since V4: cluster::ClockLag in clock_lag;
+            48 "ticket_instances" TicketInstances since V4: sharing::TicketInstance(ticket: TicketNo) in sharing.queues.instances;
         }
     };
 }

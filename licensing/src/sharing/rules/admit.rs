@@ -203,8 +203,8 @@ impl Ledger {
         }
     }
 
-    /// Whether a request extends or replaces a session from before a saving began. `instance` names its process; a ticket
-    /// does not keep that. Before cluster version 4, any session of its holder counts.
+    /// Whether a request extends or replaces a session from before a saving began. `instance` names its process, and is
+    /// given only at an acquire. Before cluster version 4, any session of its holder counts.
     pub(crate) fn continues_from_before(
         &self,
         license: LicenseId,

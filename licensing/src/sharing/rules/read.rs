@@ -185,6 +185,11 @@ impl Ledger {
         self.sharing.queues.by_hash(hash)
     }
 
+    /// The instance that a ticket's client has named.
+    pub fn instance_of_ticket(&self, no: TicketNo) -> Option<&str> {
+        Some(&self.sharing.queues.instances.get(no)?.instance)
+    }
+
     /// The tickets of a license in the order in which they are served.
     pub fn tickets_of(&self, license: LicenseId) -> impl Iterator<Item = &Ticket> {
         self.sharing.queues.of(license)
@@ -213,8 +218,13 @@ impl Ledger {
         }
     }
 
-    /// The first tickets of a license, each with what it waits for if that is a counter.
-    pub fn obstacles(&self, license: LicenseId, most: usize) -> Vec<(&Ticket, Option<Obstacle>)> {
+    /// The first tickets of a license, or of one instance, each with what it waits for if that is a counter.
+    pub fn obstacles(
+        &self,
+        license: LicenseId,
+        instance: Option<&str>,
+        most: usize,
+    ) -> Vec<(&Ticket, Option<Obstacle>)> {
         let Some(terms) = self.catalogue.terms(license) else {
             return Vec::new();
         };
@@ -232,6 +242,7 @@ impl Ledger {
             }
         };
         self.tickets_of(license)
+            .filter(|ticket| instance.is_none() || self.instance_of_ticket(ticket.no) == instance)
             .take(most)
             .map(|ticket| (ticket, obstacle(ticket)))
             .collect()

@@ -59,6 +59,9 @@ impl Ledger {
         // A new ticket that is still patient changes nothing for the others.
         let affects_others = ticket.patient_until.is_none() || self.ticket(no).is_some();
         self.sharing.queues.put(ticket);
+        if self.supports(Feature::JobQueue) {
+            self.sharing.queues.set_instance(no, request.instance().map(Into::into));
+        }
         if affects_others {
             self.touch_queue(license);
         }

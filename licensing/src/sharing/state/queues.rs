@@ -1,18 +1,20 @@
 //! Tickets, with indexes by secret, by rank and by the time of their next change.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use crate::footprint::Footprint;
 use crate::id::{HolderKey, LicenseId, SessionHash, TicketNo};
 use crate::row::rows::Rows;
 use crate::sharing::state::tallies::Bucket;
-use crate::sharing::{Rank, Ticket, Turn};
+use crate::sharing::{Rank, Ticket, TicketInstance, Turn};
 use crate::time::SessionTime;
 
 /// The queues of all licenses.
 #[derive(Debug, Default)]
 pub(crate) struct Queues {
     pub(crate) rows: Rows<Ticket>,
+    pub(crate) instances: Rows<TicketInstance>,
     index: Index,
     /// How often this process has seen a ticket become ready or end. It is no part of the replicated state.
     calls: u64,
@@ -129,6 +131,20 @@ impl Queues {
         self.rows.put(ticket);
     }
 
+    /// Sets the instance of a ticket, or removes it.
+    pub(crate) fn set_instance(&mut self, no: TicketNo, instance: Option<Arc<str>>) {
+        let Some(license) = self.rows.get(no).map(|ticket| ticket.license) else {
+            return;
+        };
+        if let Some(before) = self.instances.remove(no) {
+            self.index.footprint.remove(license, before.bytes());
+        }
+        if let Some(row) = instance.map(|instance| TicketInstance { ticket: no, instance }) {
+            self.index.footprint.add(license, row.bytes());
+            self.instances.put(row);
+        }
+    }
+
     /// Changes a ticket, if it exists.
     pub(crate) fn edit(&mut self, no: TicketNo, edit: impl FnOnce(&mut Ticket)) {
         if let Some(mut ticket) = self.rows.get(no).cloned() {
@@ -138,6 +154,7 @@ impl Queues {
     }
 
     pub(crate) fn remove(&mut self, no: TicketNo) -> Option<Ticket> {
+        self.set_instance(no, None);
         let ticket = self.rows.remove(no)?;
         self.calls += 1;
         self.index.remove(&ticket);
@@ -154,7 +171,12 @@ impl Queues {
 
     fn index_of_rows(&self) -> Index {
         let mut index = Index::default();
-        self.rows.iter().for_each(|ticket| index.add(ticket));
+        for ticket in self.rows.iter() {
+            index.add(ticket);
+            if let Some(row) = self.instances.get(ticket.no) {
+                index.footprint.add(ticket.license, row.bytes());
+            }
+        }
         index
     }
 

@@ -4,9 +4,11 @@
 //! that is gone.
 
 use std::cmp::Reverse;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::footprint::text_bytes;
 use crate::id::{HolderKey, LicenseId, Seq, SessionHash, SessionNo, TicketNo};
 use crate::sharing::{Counter, Demand};
 use crate::time::{At, SessionTime, Span};
@@ -86,6 +88,22 @@ impl Ticket {
             Turn::Waiting | Turn::Saving | Turn::Missed => None,
         };
         turn.into_iter().chain(self.patient_until).fold(self.deadline, Ord::min)
+    }
+}
+
+/// The instance that the client of a ticket has named. A scheduler finds the tickets of a killed job by it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TicketInstance {
+    pub ticket: TicketNo,
+    pub instance: Arc<str>,
+}
+
+impl TicketInstance {
+    /// Its memory, before the text.
+    const ROW_BYTES: u64 = 64;
+
+    pub(crate) fn bytes(&self) -> u64 {
+        Self::ROW_BYTES + text_bytes([&self.instance])
     }
 }
 

@@ -20,7 +20,7 @@ use usher_api::http::extract::{InPath, Json, Query};
 use usher_api::http::id::{self, Id};
 use usher_api::http::page::Limit;
 use usher_api::http::problem::ApiError;
-use usher_api::http::text::{Handle, digits};
+use usher_api::http::text::{Handle, Instance, digits};
 use usher_api::http::time::Timestamp;
 use utoipa::{IntoParams, ToSchema};
 
@@ -92,6 +92,8 @@ pub(super) struct QueuedTicket {
     units: CountsBody,
     #[serde(flatten)]
     asker: Asker,
+    /// The instance that its client has named.
+    instance: Option<String>,
     /// When it arrived.
     since: Timestamp,
     /// What stops it; `null` if that is no unit and no rule.
@@ -131,10 +133,10 @@ pub(super) struct QueueHolder {
 }
 
 impl QueuedTicket {
-    fn of(position: u32, ticket: &Ticket, obstacle: Option<Obstacle>) -> Self {
+    fn of(ledger: &Ledger, ticket: &Ticket, obstacle: Option<Obstacle>) -> Self {
         Self {
             id: ticket.no.get().to_string(),
-            position,
+            position: ledger.place_in_queue(ticket).position,
             state: match ticket.turn {
                 Turn::Waiting => TicketState::Waiting,
                 Turn::Saving => TicketState::Saving,
@@ -145,6 +147,7 @@ impl QueuedTicket {
             named: CountsBody(ticket.demand.named.clone()),
             units: CountsBody(ticket.demand.units()),
             asker: Asker::of(&ticket.demand.requester),
+            instance: ledger.instance_of_ticket(ticket.no).map(str::to_owned),
             since: Timestamp(ticket.joined_at),
             waits_for: obstacle.map(|Obstacle { counter, rule }| WaitsFor {
                 unit: counter.to_string(),
@@ -195,8 +198,8 @@ impl QueueHolder {
     }
 }
 
-fn queue(ledger: &Ledger, license: LicenseId, most: usize) -> Queue {
-    let tickets = ledger.obstacles(license, most);
+fn queue(ledger: &Ledger, license: LicenseId, instance: Option<&str>, most: usize) -> Queue {
+    let tickets = ledger.obstacles(license, instance, most);
     let wanted: BTreeSet<_> = tickets
         .iter()
         .filter_map(|(_, it)| Some(it.as_ref()?.counter.clone()))
@@ -229,9 +232,9 @@ fn queue(ledger: &Ledger, license: LicenseId, most: usize) -> Queue {
             .chain(plain.map(|session| QueueHolder::of_plain(ledger, session)))
             .take(most)
             .collect(),
-        tickets: (1..)
-            .zip(tickets)
-            .map(|(position, (ticket, obstacle))| QueuedTicket::of(position, ticket, obstacle))
+        tickets: tickets
+            .into_iter()
+            .map(|(ticket, obstacle)| QueuedTicket::of(ledger, ticket, obstacle))
             .collect(),
     }
 }
@@ -244,6 +247,8 @@ pub(super) struct QueueQuery {
     /// The maximum number of tickets, and of holders.
     #[serde(default)]
     limit: Limit,
+    /// Only the tickets of this instance. `total` still counts all.
+    instance: Option<Instance>,
 }
 
 /// Get the first tickets of a license's queue, and the sessions that they wait for.
@@ -261,8 +266,9 @@ pub(super) async fn get_queue(
 ) -> Result<Answer<Queue>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let _work = api.begin_queue_read(license).await;
+    let (instance, most) = (query.instance.as_deref(), query.limit.get());
     Ok(Answer(
-        api.cluster().ledger(|ledger| queue(ledger, license, query.limit.get())),
+        api.cluster().ledger(|ledger| queue(ledger, license, instance, most)),
     ))
 }
 
@@ -304,6 +310,6 @@ pub(super) async fn end_ticket(
     let _work = api.begin_queue_read(license).await;
     Ok(Answer(
         api.cluster()
-            .ledger(|ledger| queue(ledger, license, Limit::default().get())),
+            .ledger(|ledger| queue(ledger, license, None, Limit::default().get())),
     ))
 }
