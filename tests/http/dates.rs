@@ -70,6 +70,13 @@ async fn a_late_license_is_overdue_and_nothing_is_signed_beyond_its_late_period(
     let shown = server.get(&path).await.expect(200);
     assert_eq!((&shown["status"], &shown["overdue"]), (&json!("active"), &json!(true)));
     let end = seconds(&shown["expires_at"]);
+    let late_until = async |key: &str| {
+        let body = json!({"license_key": key});
+        server.public("POST", "/licenses/check", &body).await.expect(200)["late_until"].take()
+    };
+    assert_eq!(seconds(&late_until(&key).await), end + 7 * DAY);
+    let (_, punctual) = license(&server, json!({"term_seconds": DAY})).await;
+    assert!(late_until(&punctual).await.is_null());
     let new = session(&server, &MACHINE.acquire(&server, &key, &[]).await.expect(200));
     assert_eq!(
         (new.dates.ends_at.unwrap().get(), new.claims.grace_ends_at.get()),

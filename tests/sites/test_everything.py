@@ -165,6 +165,17 @@ def test_a_report_keeps_the_peaks_from_before_a_change_of_the_kind_of_seat(world
     assert vendor.usher("grant import-usage site.usage")["usage"]["licenses"][0]["peak"] == 2
 
 
+def test_a_job_is_ended_at_a_released_node(world: World, released: Path, binary: Path) -> None:
+    vendor, sold = world.vendor(usher=released)
+    assert "Sessions ended: 0. Tickets ended: 0." in vendor.run(f"{binary} session end-job job-1 --license {sold}")
+
+
+def test_the_status_of_a_key_names_the_end_of_its_late_period(world: World) -> None:
+    vendor, _ = world.vendor()
+    made = vendor.usher("license create --plan cad:pro --customer acme --expires 2099-01-01T12:00:00Z --late 14d")
+    assert "late period until 2099-01-15 12:00Z" in vendor.said(f"license status --license-key {made['license_key']}")
+
+
 def test_an_administrator_is_warned_and_finds_a_unit_among_many(world: World) -> None:
     vendor, _ = world.vendor()
     vendor.usher("plan create cad eda --seats 9 " + " ".join(f"--unit unit_{n:03}=5" for n in range(100)))

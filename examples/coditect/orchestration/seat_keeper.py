@@ -18,6 +18,8 @@ from . import license_settings, product, settings
 if TYPE_CHECKING:
     from usher_client import Seat, StateChange, UsherError
 
+    from .seat_words import Renewal
+
 # After this time a start uses its stored token, if it has one.
 QUICK_SECONDS = 2.0
 # Enough for a slow link. With the SDK's default, a first start without a network takes 30 s to fail.
@@ -77,7 +79,7 @@ class SeatKeeper:
         self._tried = self._granted = ""
         self._tried_token = ""
         self._away = self._was_refused = False
-        self._renewal_url: str | None = None
+        self._renewal: Renewal | None = None
 
     def begin(self) -> None:
         """Acquire the seat on another thread while the program loads. Further calls do nothing."""
@@ -149,8 +151,8 @@ class SeatKeeper:
         """Ask for a seat now, unless the server has confirmed one for the present settings. For a person's request."""
         held = self._seat
         self._ask_after_first(say, self._is_unconfirmed)
-        if held is not None and held is self._seat and _is_active(held) and not self._renewal_url:
-            self._find_renewal_page(held)
+        if held is not None and held is self._seat and _is_active(held):
+            self._ask_about_renewal(held)
 
     def renew(self, say: Say = lambda _: None) -> None:
         """Ask for a new seat, such as after signing in. The old one is released only if the new one is granted."""
@@ -165,12 +167,12 @@ class SeatKeeper:
         seat, error, now = self._seat, self._error, datetime.now(UTC)
         if seat is not None and seat.state.entitled:
             if _is_active(seat):
-                said = seat_words.held(seat.license, now, self._renewal_url, seat.offline_until)
+                said = seat_words.held(seat.license, now, self._renewal)
             else:
                 said = seat_words.grace(
                     self.cause, seat.offline_until, now, self._environment, must_stay_open=self.must_stay_open
                 )
-                said = " ".join([said, *seat_words.notes_on_grace(seat, now, self._renewal_url)])
+                said = " ".join([said, *seat_words.notes_on_grace(seat, now, self._renewal)])
             return f"{said} {seat_words.old_settings(error)}" if error and self._tried != self._granted else said
         if seat is not None and (error is None or seat.reason is not None):
             return seat_words.lost(seat.reason, self.way_on, seat_words.passed_end(seat))
@@ -289,7 +291,8 @@ class SeatKeeper:
         self._away, self._was_refused = not _is_active(new), False
         if old is not None:
             old.release(RELEASE_SECONDS)
-        self._find_renewal_page(new)
+        self._renewal = None
+        self._ask_about_renewal(new)
 
     def _acquire(self, seconds: float) -> Seat:
         new: Seat = prepare(
@@ -301,13 +304,14 @@ class SeatKeeper:
         new.acquire()
         return new
 
-    def _find_renewal_page(self, seat: Seat) -> None:
+    def _ask_about_renewal(self, seat: Seat) -> None:
         from . import seat_words
 
         if not self._away and seat_words.near_end(seat.license, datetime.now(UTC)):
             from . import renewal
 
-            self._renewal_url = seat.renewal_url or renewal.page(self._environment, QUICK_SECONDS)
+            known = renewal.ask(self._environment, QUICK_SECONDS)
+            self._renewal = known or self._renewal or seat_words.Renewal(seat.renewal_url)
 
     def _changed(self, seat: Seat, change: StateChange) -> None:
         """One line when a grace begins, ends or has a new cause. One failed heartbeat is not reported."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
 from usher_client import (
@@ -36,6 +37,15 @@ NO_ROOT = (
 )
 
 
+@dataclass(frozen=True)
+class Renewal:
+    """The page for a renewal, and the end of the late period that follows the license's end."""
+
+    page: str | None = None
+    ends: datetime | None = None
+    late_until: datetime | None = None
+
+
 def no_key(shop: str) -> str:
     """How to enter a key, and where to get one."""
     return (
@@ -50,32 +60,30 @@ def near_end(terms: LicenseInfo | None, now: datetime) -> datetime | None:
     return ends if ends is not None and ends - now < timedelta(days=WARN_DAYS) else None
 
 
-def held(terms: LicenseInfo | None, now: datetime, renewal_url: str | None, until: datetime | None = None) -> str:
+def held(terms: LicenseInfo | None, now: datetime, known: Renewal | None) -> str:
     """A seat, and the end of the license when it is near."""
     if terms is None:
         return "Licensed."
     said = f"Licensed: {terms.plan_name or terms.plan}."
     ends = near_end(terms, now)
-    return f"{said} {renewal(ends, now, renewal_url, until)}" if ends else said
+    return f"{said} {renewal(ends, now, known)}" if ends else said
 
 
-def renewal(ends: datetime, now: datetime, renewal_url: str | None, until: datetime | None = None) -> str:
-    """The end of a license that still works.
-
-    The server does not tell a client when the late period ends. But `until`, the end of the grace, is never later.
-    """
-    earliest = f", {moment(until, now)} at the earliest" if until else ""
-    stop = f"will soon stop working{earliest}"
-    where = f"at {renewal_url}" if renewal_url else "through the vendor."
+def renewal(ends: datetime, now: datetime, known: Renewal | None) -> str:
+    """The end of a license that still works. A late period that followed another end is out of date."""
+    known = known or Renewal()
+    last = known.late_until if known.ends == ends else None
+    stop = f"works until {moment(last, now).removeprefix('on ')}" if last and last > now else "will soon stop working"
+    where = f"at {known.page}" if known.page else "through the vendor."
     when = f"ends {moment(ends, now)}" if ends > now else f"ended {moment(ends, now)} and {stop}"
     return f"The license {when}. Renew it {where}"
 
 
-def notes_on_grace(seat: Seat, now: datetime, renewal_url: str | None) -> list[str]:
+def notes_on_grace(seat: Seat, now: datetime, known: Renewal | None) -> list[str]:
     """What else limits the grace: a clock that was set back, and a license that has ended."""
     notes = [CLOCK_SET_BACK] if seat.clock_set_back else []
     if ends := passed_end(seat):
-        notes.append(renewal(ends, now, renewal_url))
+        notes.append(renewal(ends, now, known))
     return notes
 
 

@@ -99,11 +99,17 @@ def test_a_script_is_warned_in_the_late_period_online_and_offline(usher: FakeUsh
         assert (done.returncode, done.stderr.count("The license ended")) == (0, 1)
 
 
-def test_the_late_period_names_the_time_until_which_work_is_certain(usher: FakeUsher) -> None:
-    usher.plan.license_expires_at, usher.plan.late_seconds = time.time() - HOUR, 3 * HOUR
+def test_the_late_period_is_named_with_its_last_day(usher: FakeUsher) -> None:
+    ends = int(time.time()) - HOUR
+    usher.plan.license_expires_at, usher.plan.late_seconds = ends, 14 * 24 * HOUR
     keeper = started()
-    assert keeper.seat is not None
-    said, until = keeper.sentence(), keeper.seat.offline_until
+    said = keeper.sentence()
     keeper.release()
-    assert until is not None
-    assert f"stop working, {seat_words.moment(until, datetime.now(UTC))} at the earliest." in said
+    last = datetime.fromtimestamp(ends + usher.plan.late_seconds).astimezone()
+    assert f"and works until {last.day} {last:%B %Y}. Renew it" in said
+
+
+def test_the_late_period_of_an_earlier_end_is_not_named() -> None:
+    now = datetime.now(UTC)
+    known = seat_words.Renewal(None, ends=now - timedelta(days=3), late_until=now + timedelta(days=11))
+    assert "will soon stop working" in seat_words.renewal(now - timedelta(days=1), now, known)

@@ -146,7 +146,7 @@ def test_every_refusal_blocks_the_start(usher: FakeUsher, project: Path, code: s
 def test_a_renewal_page_that_the_server_gives_later_is_used(usher: FakeUsher) -> None:
     usher.plan.license_expires_at = usher.now() + 5 * 86_400
     seat = asked()
-    with patch("orchestration.renewal.page", return_value="https://acme.example/portal"):
+    with patch("orchestration.renewal.ask", return_value=seat_words.Renewal("https://acme.example/portal")):
         seat.ask_again()
     said = seat.sentence()
     seat.release()

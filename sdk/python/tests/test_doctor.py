@@ -38,6 +38,8 @@ def verdicts(findings: List[Finding]) -> Dict[str, str]:
 def test_a_license_in_its_late_period_is_a_warning() -> None:
     ends = ("2020-01-01T00:00:00.000Z", "2999-01-01T00:00:00.000Z", None)
     assert [_status({"status": "active", "expires_at": end}).verdict for end in ends] == [WARN, OK, OK]
+    late = _status({"status": "active", "expires_at": ends[0], "late_until": ends[1]})
+    assert late.detail.endswith(f"works only until {ends[1]}")
 
 
 def test_doctor_finds_nothing_wrong_with_a_working_setup(secure: FakeUsher, capsys: pytest.CaptureFixture[str]) -> None:

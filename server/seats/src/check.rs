@@ -44,6 +44,9 @@ pub(crate) struct KeyStatus {
     starts_at: Timestamp,
     /// When the license expires; `null` means never.
     expires_at: Option<Timestamp>,
+    /// The end of the late period, in which the license still works after `expires_at`. Missing if it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    late_until: Option<Timestamp>,
     /// Builds that were released later are refused; `null` if all are covered.
     updates_until: Option<Timestamp>,
     /// The page where the license can be renewed.
@@ -81,6 +84,9 @@ pub(crate) async fn check_license_key(
         let status = Status::of(ledger, license);
         let can_be_renewed = license.expires_at.is_some() && matches!(status, Status::Active | Status::Expired);
         let portal = || portal_url(ledger, id).filter(|_| can_be_renewed);
+        let late_until = ledger
+            .usable_until(license)
+            .filter(|it| Some(*it) != license.expires_at);
         Some(KeyStatus {
             status,
             product: product.code.to_string(),
@@ -88,6 +94,7 @@ pub(crate) async fn check_license_key(
             reason: reason(&license.status),
             starts_at: Timestamp(license.starts_at),
             expires_at: license.expires_at.map(Timestamp),
+            late_until: late_until.map(Timestamp),
             updates_until: ledger.dates(id).updates_until.map(Timestamp),
             renewal_url: product.renewal_url.as_deref().map(str::to_owned).or_else(portal),
             present_use: with_use

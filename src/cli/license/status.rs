@@ -36,6 +36,7 @@ pub(super) async fn show(
             ("status", state(&answer, "/status")),
             ("reason", cell(&answer, "/reason")),
             ("ends", minute(&answer, "/expires_at")),
+            ("late period until", minute(&answer, "/late_until")),
             ("waiting", cell(used, "/waiting")),
         ]);
         if used.is_null() {

@@ -5354,6 +5354,7 @@ export interface components {
         /** @description What the holder of a key may know about its license. It is not signed, and grants nothing. */
         KeyStatus: {
             expires_at?: components["schemas"]["Timestamp"] | null;
+            late_until?: components["schemas"]["Timestamp"] | null;
             /** @description The code of the license's product. */
             product: string;
             /** @description The operator's reason for the suspension or revocation. */
@@ -8542,6 +8543,8 @@ export interface components {
         QueuedTicket: components["schemas"]["Asker"] & {
             /** @description Its number, with which it can be ended. */
             id: string;
+            /** @description The instance that its client has named. */
+            instance?: string | null;
             /**
              * Format: int32
              * @description Its position, from 1.
@@ -15112,6 +15115,8 @@ export interface operations {
             query?: {
                 /** @description The maximum number of tickets, and of holders. */
                 limit?: components["schemas"]["Limit"];
+                /** @description Only the tickets of this instance. `total` still counts all. */
+                instance?: components["schemas"]["Instance"];
             };
             header?: never;
             path: {

@@ -408,7 +408,8 @@ def _status(answer: Mapping[str, Any]) -> Finding:
     end = parse_time(str(ends or ""))
     if status == "active" and end is not None and end.timestamp() < time.time():
         renew = f"Renew the license at {page}." if page else "Renew the license."
-        return Finding("license", WARN, f"ended at {ends}, and works only until its late period ends", renew)
+        until = answer.get("late_until") or "its late period ends"
+        return Finding("license", WARN, f"ended at {ends}, and works only until {until}", renew)
     if status == "active":
         return Finding("license", OK, f"valid until {ends}" if ends else "valid, without an end")
     if status == "not_started":

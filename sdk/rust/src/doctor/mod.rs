@@ -9,7 +9,7 @@ use std::fmt;
 use std::time::Duration;
 
 use serde::Serialize;
-use serde_json::json;
+use serde_json::{Value, json};
 use trust::LicenseDates;
 use ureq_proto::http::Method;
 
@@ -355,14 +355,24 @@ impl Diagnosis {
         if let Some(released) = released {
             self.unless_failed("updates", released.check(dates, &Display::from_answer(&answer)));
         }
+        self.add_status(&answer);
+    }
+
+    fn add_status(&mut self, answer: &Value) {
+        let text = |name: &str| answer[name].as_str();
+        let remedy = text("renewal_url").map(|page| format!("Renew the license at {page}."));
         let detail = match (text("status").unwrap_or("unknown"), text("expires_at")) {
+            ("active", Some(end)) if parse_time(end).is_some_and(|end| end < clock::wall()) => {
+                let until = text("late_until").unwrap_or("its late period ends");
+                let detail = format!("ended at {end}, and works only until {until}");
+                return self.warn("license", detail, remedy.as_deref().unwrap_or("Renew the license."));
+            }
             ("active", Some(end)) => return self.ok("license", format!("valid until {end}")),
             ("active", None) => return self.ok("license", "valid, without an end".to_owned()),
             ("not_started", _) => format!("starts at {}", text("starts_at").unwrap_or("a later time")),
             ("expired", Some(end)) => format!("expired at {end}"),
             (status, _) => format!("{status}: {}", text("reason").unwrap_or("no reason is given")),
         };
-        let remedy = text("renewal_url").map(|page| format!("Renew the license at {page}."));
         self.add(
             "license",
             Verdict::Fail,
@@ -387,5 +397,22 @@ impl fmt::Display for Diagnosis {
             }
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_license_in_its_late_period_is_a_warning_with_its_last_day() {
+        let mut diagnosis = Diagnosis { findings: Vec::new() };
+        for end in ["2020-01-01T00:00:00.000Z", "2999-01-01T00:00:00.000Z"] {
+            let answer = json!({"status": "active", "expires_at": end, "late_until": "2999-01-15T00:00:00.000Z"});
+            diagnosis.add_status(&answer);
+        }
+        let (late, running) = (&diagnosis.findings[0], &diagnosis.findings[1]);
+        assert_eq!((late.verdict, running.verdict), (Verdict::Warn, Verdict::Ok));
+        assert!(late.detail.contains("works only until 2999-01-15"), "{late:?}");
     }
 }

@@ -378,10 +378,11 @@ class FakeUsher:
         if route.startswith("activations/") or (call == "acquire" and (is_trial or self.plan.seat == "activation")):
             return self._activations.serve(call, request, is_trial=is_trial)
         if call == "check":
-            ends, updates = self.plan.license_expires_at, self.plan.updates_until
+            ends, late, updates = self.plan.license_expires_at, self.plan.late_seconds, self.plan.updates_until
             return {
-                "status": "active" if ends is None or self.now() < ends + self.plan.late_seconds else "expired",
+                "status": "active" if ends is None or self.now() < ends + late else "expired",
                 "expires_at": ends and rfc3339(ends),
+                **({"late_until": rfc3339(ends + late)} if ends and late else {}),
                 "updates_until": updates and rfc3339(updates),
             }
         if call == "acquire":
