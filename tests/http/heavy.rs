@@ -290,6 +290,10 @@ async fn a_full_node_takes_no_more_rules_and_no_activation_by_file() {
     Answer::of(free.request("PUT", &rules).json(&many_hosts(0)))
         .await
         .expect(200);
+    // The license now exceeds its share too, but waiting for that share would not help.
+    let mut more = many_hosts(0);
+    more["rules"] = json!([more["rules"][0], {"effect": "deny", "match": {"hosts": ["one-more"]}}]);
+    customer("PUT", "rules", more).await.problem(503, "MEMORY_FULL");
     customer("PUT", "rules", json!({"rules": []})).await.expect(200);
 
     let plan = json!({"product": "coditect", "code": "home", "name": "Home", "seat": "activation"});

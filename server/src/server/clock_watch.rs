@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use licensing::command::{Command, Proposal};
+use licensing::id::NodeId;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use licensing::version::Feature;
@@ -51,19 +52,40 @@ async fn warn(cluster: &Cluster, signer: &Signer, api_tls: Option<&ApiTls>) {
     }
 }
 
-/// A lag usually begins with the first election after an outage. Calls are served from then on, so it is noted at once.
+/// The leader that this node saw last, and since when.
+struct Election {
+    leader: Option<NodeId>,
+    at: Instant,
+}
+
+impl Election {
+    /// The pause before the next look. A lag usually begins with the first election after an outage. Calls are served
+    /// from then on, so it must be noted at once.
+    fn pause(&mut self, leader: Option<NodeId>) -> Duration {
+        if leader.is_none() || leader != self.leader {
+            (self.leader, self.at) = (leader, Instant::now());
+        }
+        if self.at.elapsed() < LOOK_EVERY {
+            LOOK_AFTER_ELECTION
+        } else {
+            LOOK_EVERY
+        }
+    }
+}
+
 async fn watch_lag(cluster: &Cluster) {
-    let (mut right_at, mut leader, mut elected) = (cluster.ledger(Ledger::at), None, Instant::now());
+    let mut right_at = cluster.ledger(Ledger::at);
+    let mut election = Election {
+        leader: None,
+        at: Instant::now(),
+    };
     loop {
         let status = cluster.status();
-        if status.leader.is_none() || status.leader != leader {
-            (leader, elected) = (status.leader, Instant::now());
-        }
-        let is_settled = elected.elapsed() >= LOOK_EVERY;
-        if note_lag(cluster, &status, right_at).await == Some(false) && is_settled {
+        let pause = election.pause(status.leader);
+        if note_lag(cluster, &status, right_at).await == Some(false) && pause == LOOK_EVERY {
             right_at = status.at;
         }
-        sleep(if is_settled { LOOK_EVERY } else { LOOK_AFTER_ELECTION }).await;
+        sleep(pause).await;
     }
 }
 
@@ -96,5 +118,30 @@ fn warn_of_clocks(cluster: &Cluster, status: &ClusterStatus, warned: &mut Option
     if warned.is_none_or(|warned| warned.elapsed() >= CLOCKS_REPEATED_AFTER) {
         *warned = Some(Instant::now());
         tracing::warn!(cluster_time = %Timestamp(status.at), system_time = %Timestamp(system_time), "{notice}");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn the_clock_is_watched_closely_until_a_leader_has_led_for_a_while() {
+        let (one, two) = (Some(NodeId::new(1)), Some(NodeId::new(2)));
+        let mut election = Election {
+            leader: None,
+            at: Instant::now(),
+        };
+        for (leader, is_close) in [
+            (None, true),
+            (None, true),
+            (one, true),
+            (one, false),
+            (two, true),
+            (two, false),
+        ] {
+            assert_eq!(election.pause(leader) == LOOK_AFTER_ELECTION, is_close, "{leader:?}");
+            tokio::time::advance(LOOK_EVERY).await;
+        }
     }
 }

@@ -219,3 +219,24 @@ test('a_vendor_sees_each_license_that_differs_from_its_grant', async ({ another,
   await page.reload();
   await page.getByRole('link', { name: /CAD Solo/ }).waitFor();
 });
+
+test('a_raised_pool_says_that_another_pool_still_uses_its_units', async ({ page, after }) => {
+  const { vendor, site } = await clusters(after);
+  site.run('grant request --out request');
+  vendor.run(`grant issue request --license ${vendor.run('license list').items[0].id} --out grant`);
+  site.run('grant install grant');
+  const [busy, raised] = ['Busy', 'Raised'].map((name) =>
+    site.run(`grant pool ${name} --plan cad:pro --seats 2 --unit cores=32`),
+  );
+  const acquired = await fetch(`${site.url}/api/v1/licenses/acquire`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', 'usher-protocol': '2' },
+    body: JSON.stringify({ license_key: busy.license_key, hardware_id: 'machine-of-ann', use: { cores: 32 } }),
+  });
+  assert.equal(acquired.status, 200);
+  site.run(`license units ${busy.id} --set cores=24`);
+  site.run(`license units ${raised.id} --set cores=40`);
+
+  await signIn(page, site.url, site.env.USHER_TOKEN, `/licenses/${raised.id}`);
+  await shows(page, "Other pools still use 8 of this pool's 40 cores", 'raised');
+});
