@@ -89,9 +89,10 @@ impl Search<'_> {
             self.is_free(first, customer, license) && self.ledger(|ledger| ledger.license(first).is_some_and(stands))
         };
         let new = wanted.licenses.iter().zip(found).filter(|(_, found)| found.is_none());
+        // A row without a reference or key doubles nothing, also if another import has just created its license.
         let new = new
             .map(|(license, _)| license)
-            .filter(|license| !license.terms.is_void());
+            .filter(|license| license.name != LicenseName::None && !license.terms.is_void());
         let doubling: Vec<_> = new.filter(doubles).collect();
         let [first, _, ..] = doubling[..] else { return };
         if doubling.len() * 2 > wanted.licenses.len() {
