@@ -205,7 +205,7 @@ def test_the_seal_key_stays_until_every_pod_has_started_with_the_next_setting(cl
         with refused_as_dropped_key():
             change(seal=last, rollout=rollout)
     cluster.down = {"usher-0"}
-    cluster.kubectl("delete pods --all")
+    cluster.delete_pods()
     cluster.wait_for(PODS - cluster.down)
     with refused_as_dropped_key():
         change(seal=last, rollout="manual")

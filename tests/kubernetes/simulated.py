@@ -144,6 +144,16 @@ class Cluster(threading.Thread):
         pods = self.api.all("pods").items()
         return {name for name, pod in pods if annotations.items() <= pod["metadata"].get("annotations", {}).items()}
 
+    def delete_pods(self) -> None:
+        """kubectl's own wait can miss that a pod is gone, because its successor has the same name."""
+
+        def identities() -> set[str]:
+            return {pod["metadata"]["uid"] for pod in self.api.all("pods").values()}
+
+        old = identities()
+        self.kubectl("delete pods --all --wait=false")
+        until(lambda: old.isdisjoint(identities()), "the pods to be deleted", within=60)
+
     def stop(self, *names: str) -> None:
         self.down = set(names)
         self.wait_for(PODS - self.down)
