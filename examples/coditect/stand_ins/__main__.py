@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import argparse
 import json
 import sys
 import threading
@@ -23,6 +24,7 @@ def reply(request: Json) -> Reply:
 
 def main() -> None:
     """Print the variables that lead CODITECT here, and answer until Ctrl-C."""
+    argparse.ArgumentParser(prog="python -m stand_ins", description=main.__doc__).parse_args()
     with StandIn(reply) as model:
         for name, value in model.environment("claude").items():
             sys.stdout.write(f"export {name}={value}\n")

@@ -413,3 +413,8 @@ def test_activation_checks_the_key_and_keeps_it_for_the_next_start(
     (settings,) = Path(os.environ["HOME"]).rglob("coditect/.env")
     assert settings.stat().st_mode & 0o077 == 0
     assert "WRONG" not in settings.read_text()
+
+
+def test_the_scripted_model_explains_itself_instead_of_starting() -> None:
+    program = [sys.executable, "-m", "stand_ins", "--help"]
+    assert "Ctrl-C" in subprocess.check_output(program, cwd=Path(__file__).parents[1], text=True, timeout=30)
