@@ -73,7 +73,6 @@ fn a_lost_row_is_noticed() {
         Table::Licenses,
         Table::ApiTokens,
         Table::People,
-        Table::Tickets,
     ] {
         let LoadError::Dangling { missing, .. } = without(table) else {
             panic!("{:?}", without(table))
@@ -84,6 +83,17 @@ fn a_lost_row_is_noticed() {
         matches!(without(Table::UsageHours), LoadError::Impossible { .. }),
         "a held seat has an open hour"
     );
+}
+
+#[test]
+fn an_instance_without_its_ticket_is_noticed() {
+    let ticket = licensing::id::TicketNo::new(999);
+    let instance = "slurm-4711".into();
+    let error = with(Row::TicketInstance(licensing::sharing::TicketInstance {
+        ticket,
+        instance,
+    }));
+    assert!(matches!(error, LoadError::Dangling { missing, .. } if missing.table() == Table::Tickets));
 }
 
 #[test]

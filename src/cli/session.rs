@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::Answered;
 use super::connection::Connection;
-use super::output::{Cell, Output};
+use super::output::{Cell, Output, remark};
 use super::resource::{Kind, Listing, Paging, cell, minute, span, state, text};
 use super::unit_flags::counts;
 use crate::client::{Call, CallError, Client};
@@ -73,9 +73,11 @@ Example:
   usher session end-job slurm-4711 --license lic_…
 
 The job names itself with USHER_INSTANCE, which has the product's prefix if there is a product file.
-It is no error if it has left nothing.")]
+It is no error if it has left nothing, so a run without a job does not test the token. If no node answers,
+the command tries again until --timeout.")]
     EndJob {
         /// The job's instance
+        #[arg(value_parser = instance)]
         instance: String,
 
         /// The license that the job has used
@@ -111,6 +113,35 @@ pub(super) async fn revoke_all(
         }
     }
     Ok(revoked)
+}
+
+async fn end_job(client: &Client, output: Output, license: &str, instance: &str) -> Answered {
+    // Tickets first: the end of a session could give one of them its turn. Sessions end even if that fails.
+    let tickets = super::license::end_tickets(client, license, instance).await;
+    let is_own = |session: &Value| session["client"]["instance"] == instance;
+    let ended = revoke_all(client, (license, instance), is_own, "its job has ended").await?;
+    ended.iter().for_each(remark_on_units);
+    let tickets = tickets?;
+    let said = format!("Sessions ended: {}. Tickets ended: {}.\n", ended.len(), tickets.len());
+    Ok(output.answer(&json!({"items": ended, "tickets": tickets}), |_| said)?)
+}
+
+/// A session that a customer has ended can keep its units.
+fn remark_on_units(ended: &Value) {
+    if ended["units"].is_object() {
+        let (session, until) = (text(ended, "/session"), minute(ended, "/grace_until"));
+        remark(&format!(
+            "The units of {session} stay in use until its application contacts the server, at most until {}. Staff can \
+             free them with `usher session revoke`.",
+            until.as_text()
+        ));
+    }
+}
+
+fn instance(text: &str) -> Result<String, String> {
+    let is_name = (1..=128).contains(&text.chars().count()) && !text.contains(char::is_control);
+    let name = is_name.then(|| text.to_owned());
+    name.ok_or_else(|| "expected 1 to 128 characters without control characters".to_owned())
 }
 
 /// How sessions are shown.
@@ -184,18 +215,17 @@ impl Noun {
                 return kind.list(&client, output, &paging, &filters).await;
             }
             Verb::EndJob { instance, license } => {
-                // Tickets first: the end of a session could give one of them its turn. Sessions end even if that fails.
-                let tickets = super::license::end_tickets(&client, &license, &instance).await;
-                let is_own = |session: &Value| session["client"]["instance"] == instance;
-                let ended = revoke_all(&client, (&license, &instance), is_own, "its job has ended").await?;
-                let tickets = tickets?;
-                let said = format!("Sessions ended: {}. Tickets ended: {}.\n", ended.len(), tickets.len());
-                return Ok(output.answer(&json!({"items": ended, "tickets": tickets}), |_| said)?);
+                let client = client.for_many_changes().waiting_for_nodes();
+                return end_job(&client, output, &license, &instance).await.inspect_err(|_| {
+                    remark("The job may still hold seats or units. It is safe to run this command again.");
+                });
             }
             Verb::Show { session } => KIND.get(&client, &session).await?,
             Verb::Revoke { session, reason } => {
                 let body = json!({"reason": reason});
-                KIND.act(&client, &session, "revoke", &body).await?
+                let revoked = KIND.act(&client, &session, "revoke", &body).await?;
+                remark_on_units(&revoked);
+                revoked
             }
         };
         KIND.show(output, &item)

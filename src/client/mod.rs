@@ -97,6 +97,8 @@ pub(crate) struct Client {
     within: Duration,
     key: Option<String>,
     is_of_own_node: bool,
+    /// Whether a call is also repeated while no node can be reached.
+    waits_for_nodes: bool,
 }
 
 /// The result of one attempt.
@@ -153,6 +155,7 @@ impl Client {
             within: target.within,
             key: target.key,
             is_of_own_node: target.own_node.is_some(),
+            waits_for_nodes: false,
         })
     }
 
@@ -170,6 +173,28 @@ impl Client {
             within: self.within,
             key: self.key.clone(),
             is_of_own_node: self.is_of_own_node,
+            waits_for_nodes: self.waits_for_nodes,
+        }
+    }
+
+    /// The same client for a command with many changes, which finds out what a repetition has left to do. Each change
+    /// gets a new idempotency key, because a given one fits only one of them.
+    pub(crate) fn for_many_changes(&self) -> Self {
+        Self {
+            http: Arc::clone(&self.http),
+            urls: self.urls.clone(),
+            preferred: AtomicUsize::new(self.preferred.load(Ordering::Relaxed)),
+            token: self.token.clone(),
+            key: None,
+            ..*self
+        }
+    }
+
+    /// For a command that nobody watches: a node that restarts is waited for, up to the timeout.
+    pub(crate) fn waiting_for_nodes(self) -> Self {
+        Self {
+            waits_for_nodes: true,
+            ..self
         }
     }
 
@@ -195,7 +220,8 @@ impl Client {
             }
             let asked_for = so_far.problem.as_ref().and_then(Problem::retry_after);
             pause = pause.max(asked_for.unwrap_or_default()).min(PAUSE_MAX);
-            if !so_far.calls_for_more(&call) || Instant::now() + pause > give_up {
+            let goes_on = so_far.calls_for_more(&call) || (self.waits_for_nodes && so_far.problem.is_none());
+            if !goes_on || Instant::now() + pause > give_up {
                 return Err(so_far.into_error(&call, key, within));
             }
             tokio::time::sleep(pause).await;

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from compat.releases import commits
-from usher_kit import REPOSITORY, Cluster, until
+from usher_kit import REPOSITORY, Cluster, try_command, until
 
 from . import jobs
 from .picture import draw
@@ -61,7 +61,8 @@ def test_a_schedulers_epilog_frees_what_is_saved_for_a_killed_job_at_once(binary
         pool = sell(cluster)
         cluster.must("PUT", f"/licenses/{pool.license}/rules", {"patience_seconds": 0, "rules": []})
         large = multiprocessing.get_context("spawn").Process(target=wait_for_all_cores, args=(pool,))
-        with pool.seat("running", 30), pool.seat("first-step", 4, instance="slurm-4711"):
+        first, second = (pool.seat(step, 4, instance="slurm-4711") for step in ("first-step", "second-step"))
+        with pool.seat("running", 30), first, second:
             large.start()
             try:
                 until(lambda: cluster.must("GET", f"/licenses/{pool.license}/queue")["total"] == 1)
@@ -70,9 +71,33 @@ def test_a_schedulers_epilog_frees_what_is_saved_for_a_killed_job_at_once(binary
             exported = cluster.must("POST", "/personal-data/export", {"customer": "EXAMPLE-1"})
             assert exported["shares"][0]["instance"] == "slurm-4711"
             for job, count in [("slurm-471", 0), ("slurm-4711", 1), ("slurm-4711", 0)]:
-                ended = cluster.command("session", "end-job", job, "--license", pool.license)
-                assert (len(ended["items"]), len(ended["tickets"])) == (count, count)
+                key = ("--idempotency-key", "cli-of-one-call")
+                ended = cluster.command("session", "end-job", job, "--license", pool.license, *key)
+                assert (len(ended["items"]), len(ended["tickets"])) == (2 * count, count)
             pool.seat("small", 34).acquire().release()
+
+
+def test_an_epilog_waits_for_a_restart_and_says_what_stays_in_use(binary: Path, tmp_path: Path) -> None:
+    with Cluster(binary, tmp_path / "cluster") as cluster, ThreadPoolExecutor(1) as thread:
+        pool = sell(cluster, "hpc", f"--unit=cores={CORES}", "--offline=lenient")
+        customer = cluster.must("GET", f"/licenses/{pool.license}")["customer"]["id"]
+        token = cluster.must("POST", "/tokens", {"name": "epilog", "scope": "member-admin", "customer": customer})
+        job = {"license_key": pool.key, "hardware_id": "machine-of-ann", "use": {"cores": 16}}
+        cluster.must("POST", "/licenses/acquire", job | {"client": {"instance": "slurm-1"}})
+        node = cluster.nodes[2]
+
+        def epilog(name: str, *more: str) -> subprocess.CompletedProcess[str]:
+            words = ("session", "end-job", name, "--license", pool.license, "--url", node.url, *more)
+            return try_command(binary, *words, variables=cluster.variables | {"USHER_TOKEN": token["token"]})
+
+        assert "<INSTANCE>" in epilog("slurm\t1").stderr
+        node.kill()
+        assert "may still hold seats" in epilog("slurm-1", "--timeout", "1s").stderr
+        waiting = thread.submit(epilog, "slurm-1", "--timeout", "60s")
+        time.sleep(1)  # Its first attempts are refused.
+        node.start()
+        done = waiting.result()
+        assert (done.returncode, "stay in use until" in done.stderr) == (0, True), done.stderr
 
 
 @pytest.mark.parametrize("release", commits(data_format_max=2))

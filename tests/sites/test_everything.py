@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+from usher_kit import until
+
 from .test_activations import acquire as activate
 from .test_units import acquire
 from .world import Installation, World
@@ -92,10 +94,10 @@ def test_an_administrator_removes_a_user_and_ends_what_a_job_has_left(world: Wor
     def users() -> list[str]:
         return sorted(one["system_user"] for one in site.usher("session list")["items"])
 
-    for user, instance in [("ann", "job-1"), ("anna", "job-10"), ("rob", "job-1")]:
+    for user, instance in [("ann", "job-1"), ("ann", "job-5"), ("anna", "job-10"), ("rob", "job-1")]:
         assert "session_id" in start(user, instance)
-    for ended in (1, 0):
-        (done,) = site.usher("license remove-user Ann ann@example.com --all")["items"]
+    for ended in (2, 0):
+        (done,) = site.usher("license remove-user Ann ann@example.com --all --idempotency-key cli-of-one-call")["items"]
         assert (done["has_unnamed_sessions"], done["sessions_ended"], users()) == (False, ended, ["anna", "rob"])
     assert "DENIED_BY_RULE" in start("ann", "job-2") and "session_id" in start("cy", "job-3")
     site.usher(f"session end-job job-1 --license {pool['id']}")
@@ -173,7 +175,12 @@ def test_a_job_is_ended_at_a_released_node(world: World, released: Path, binary:
 def test_the_status_of_a_key_names_the_end_of_its_late_period(world: World) -> None:
     vendor, _ = world.vendor()
     made = vendor.usher("license create --plan cad:pro --customer acme --expires 2099-01-01T12:00:00Z --late 14d")
-    assert "late period until 2099-01-15 12:00Z" in vendor.said(f"license status --license-key {made['license_key']}")
+    vendor.usher("product update cad --renewal-url https://cad.example/renew")
+    status = f"license status --license-key {made['license_key']}"
+    said = vendor.said(status)
+    assert "late period until 2099-01-15 12:00Z renew at https://cad.example/renew" in said and "overdue" not in said
+    vendor.usher(f"license extend {made['id']} --until 1s")
+    until(lambda: "active (overdue)" in vendor.said(status), "the license is overdue")
 
 
 def test_an_administrator_is_warned_and_finds_a_unit_among_many(world: World) -> None:

@@ -40,6 +40,8 @@ def test_a_license_in_its_late_period_is_a_warning() -> None:
     assert [_status({"status": "active", "expires_at": end}).verdict for end in ends] == [WARN, OK, OK]
     late = _status({"status": "active", "expires_at": ends[0], "late_until": ends[1]})
     assert late.detail.endswith(f"works only until {ends[1]}")
+    over = _status({"status": "expired", "expires_at": ends[0], "late_until": "2020-01-15"})
+    assert over.detail.endswith("its late period ended at 2020-01-15")
 
 
 def test_doctor_finds_nothing_wrong_with_a_working_setup(secure: FakeUsher, capsys: pytest.CaptureFixture[str]) -> None:

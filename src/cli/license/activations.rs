@@ -181,6 +181,7 @@ impl Verb {
 }
 
 async fn delete_trials(client: &Client, output: Output, which: &Which, since: Timestamp) -> Answered {
+    let client = &client.for_many_changes();
     let (list, deactivate) = (which.path(KIND.path), which.path("deactivate"));
     let listed = Listing::fetch(client, &Paging::all(), ("cursor", "next_cursor"), || Call::get(&list)).await?;
     let is_recent = |item: &Value| {

@@ -382,7 +382,7 @@ impl Noun {
                 return KIND.write(output, &found);
             }
             Verb::Assignments(list) => return list.run(&client, output).await,
-            Verb::RemoveUser(remove) => return remove.run(&client, output).await,
+            Verb::RemoveUser(remove) => return remove.run(&client.for_many_changes(), output).await,
             Verb::Loan(verb) => return verb.run(&client, output).await,
             Verb::Unit(verb) => return verb.run(&client, output).await,
             Verb::Rules(rules) => return rules.run(&client, output).await,

@@ -3,13 +3,14 @@
 use std::path::PathBuf;
 
 use anyhow::Context;
-use serde_json::json;
+use jiff::Timestamp;
+use serde_json::{Value, json};
 
 use super::units_view::{Shown, holders_table, units_table};
-use crate::cli::Answered;
 use crate::cli::failure::Failure;
-use crate::cli::output::{Output, remark};
-use crate::cli::resource::{cell, minute, state};
+use crate::cli::output::{Cell, Output, Style, remark};
+use crate::cli::resource::{cell, minute, state, text};
+use crate::cli::{Answered, parse};
 use crate::client::{Call, Client};
 
 pub(super) async fn show(
@@ -33,10 +34,11 @@ pub(super) async fn show(
     output.answer(&answer, |page| {
         let details = page.details(&[
             ("product", cell(&answer, "/product")),
-            ("status", state(&answer, "/status")),
+            ("status", status(&answer)),
             ("reason", cell(&answer, "/reason")),
             ("ends", minute(&answer, "/expires_at")),
             ("late period until", minute(&answer, "/late_until")),
+            ("renew at", cell(&answer, "/renewal_url")),
             ("waiting", cell(used, "/waiting")),
         ]);
         if used.is_null() {
@@ -48,4 +50,13 @@ pub(super) async fn show(
         remark("This is the key of a trial, which shows no use.");
     }
     Ok(())
+}
+
+fn status(answer: &Value) -> Cell {
+    let end = text(answer, "/expires_at").parse::<Timestamp>();
+    if answer["status"] == "active" && !answer["late_until"].is_null() && end.is_ok_and(|end| end <= parse::now()) {
+        Cell::new("active (overdue)").styled(Style::Warning)
+    } else {
+        state(answer, "/status")
+    }
 }

@@ -25,7 +25,7 @@ use licensing::people::{
     SetProvider, SignIn, SignInByProvider, User,
 };
 use licensing::row::Row;
-use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, Mark, SystemUser};
+use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail, Mark, SystemUser};
 use licensing::sharing::{ChangeUnits, Counting, Unit, UnitChange, UnitTerms};
 use licensing::time::{At, Hour, Span};
 use licensing::version::ClusterVersion;
@@ -404,6 +404,10 @@ impl Business {
         let job = || {
             let ask = Acquire {
                 license: license(nth),
+                client: Some(Arc::new(ClientInfo {
+                    instance: Some("slurm-4711".into()),
+                    ..ClientInfo::default()
+                })),
                 ..self.ask()
             };
             Acquirer::Machine(ask).with(vec![Detail::MayWait])

@@ -81,6 +81,7 @@ fn the_random_commands_fill_every_table() {
     business.activate(201);
     business.share(202);
     business.raise_cluster_version();
+    business.share(205);
     business.activate(204);
     business.end_much(204);
     let (license, until) = (license(0), business.ledger.at().after(Span::from_secs(30 * 86_400)));

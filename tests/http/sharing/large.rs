@@ -255,9 +255,16 @@ async fn a_ticket_whose_connection_ends_is_passed_over_and_an_admin_ends_it() {
     assert_eq!(pool.poll(&next, 0).await.expect(200)["ready"], true);
 
     let body = json!({"id": pool.tickets().await[0]["id"]});
-    let end = async || pool.server.post(&pool.path("end-ticket"), body.clone()).await;
-    assert_eq!(end().await.expect(200)["total"], 1);
-    end().await.problem(404, "NOT_FOUND");
+    let end = async |key: &str| {
+        let call = pool.server.request("POST", &pool.path("end-ticket"));
+        Answer::of(call.header("Idempotency-Key", key).json(&body)).await
+    };
+    let keys = ["the-first-epilog", "the-second-epilog"];
+    let (first, second) = tokio::join!(end(keys[0]), end(keys[1]));
+    let (winner, lost) = if first.status == 200 { (0, second) } else { (1, first) };
+    lost.problem(404, "NOT_FOUND");
+    assert_eq!(end(keys[winner]).await.expect(200)["total"], 1);
+    end("the-third-epilog").await.problem(404, "NOT_FOUND");
 }
 
 #[tokio::test]

@@ -88,6 +88,9 @@ async fn the_token_of_a_scheduler_counts_what_is_free_and_does_nothing_else() {
     let pool = Pool::of_cores().await;
     let server = &pool.server;
     let token = text(&server.post(&pool.path("free-token"), json!({})).await.expect(200)["token"]);
+    let as_api_token = server.client.get(server.url("/licenses")).bearer_auth(&token);
+    let refused = crate::support::Answer::of(as_api_token).await.expect(401);
+    assert!(text(&refused["detail"]).contains("usher license free"), "{refused}");
     let free = async |unit: &str| {
         let body = json!({"token": token, "unit": unit});
         server.public("POST", "/licenses/free", &body).await

@@ -414,7 +414,8 @@ def _status(answer: Mapping[str, Any]) -> Finding:
         return Finding("license", OK, f"valid until {ends}" if ends else "valid, without an end")
     if status == "not_started":
         return Finding("license", FAIL, f"starts at {answer.get('starts_at')}", "Wait, or ask the vendor.")
-    detail = f"expired at {ends}" if status == "expired" else f"{status}: {answer.get('reason')}"
+    late = f", and its late period ended at {answer['late_until']}" if answer.get("late_until") else ""
+    detail = f"expired at {ends}{late}" if status == "expired" else f"{status}: {answer.get('reason')}"
     return Finding("license", FAIL, detail, f"Renew the license at {page}." if page else "Ask the vendor.")
 
 

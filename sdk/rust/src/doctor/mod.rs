@@ -370,7 +370,10 @@ impl Diagnosis {
             ("active", Some(end)) => return self.ok("license", format!("valid until {end}")),
             ("active", None) => return self.ok("license", "valid, without an end".to_owned()),
             ("not_started", _) => format!("starts at {}", text("starts_at").unwrap_or("a later time")),
-            ("expired", Some(end)) => format!("expired at {end}"),
+            ("expired", Some(end)) => match text("late_until") {
+                Some(late) => format!("expired at {end}, and its late period ended at {late}"),
+                None => format!("expired at {end}"),
+            },
             (status, _) => format!("{status}: {}", text("reason").unwrap_or("no reason is given")),
         };
         self.add(
@@ -414,5 +417,11 @@ mod tests {
         let (late, running) = (&diagnosis.findings[0], &diagnosis.findings[1]);
         assert_eq!((late.verdict, running.verdict), (Verdict::Warn, Verdict::Ok));
         assert!(late.detail.contains("works only until 2999-01-15"), "{late:?}");
+        diagnosis.add_status(&json!({"status": "expired", "expires_at": "2020-01-01", "late_until": "2020-01-15"}));
+        assert!(
+            diagnosis.findings[2]
+                .detail
+                .ends_with("late period ended at 2020-01-15")
+        );
     }
 }

@@ -298,7 +298,7 @@ async fn authenticated(parts: &Parts, api: &Api, call: &Rule) -> Result<(Who, Ro
             .map(|role| (Who::Token(token), role))
             .ok_or_else(|| match (scope, call.by) {
                 (Scope::Heartbeats, _) => {
-                    forbidden("This API token can only send heartbeat batches. Use a token with the scope admin.")
+                    forbidden("This API token can only send heartbeat batches. Use a token with another scope.")
                 }
                 (_, access::By::People) => not_for_tokens(),
                 _ => forbidden("The scope of this API token does not permit this call."),
@@ -319,6 +319,9 @@ async fn authenticated(parts: &Parts, api: &Api, call: &Rule) -> Result<(Who, Ro
     }
 }
 
+/// The start of a scheduler's token, which is no API token.
+pub const FREE_TOKEN_PREFIX: &str = "free_";
+
 /// The API token of the call, if it is valid.
 async fn bearer(parts: &Parts, api: &Api, call: &Rule) -> Result<(ApiTokenId, Scope), ApiError> {
     let text = bearer_text(&parts.headers)?;
@@ -335,6 +338,9 @@ async fn bearer(parts: &Parts, api: &Api, call: &Rule) -> Result<(ApiTokenId, Sc
                 "This API token has expired or was revoked. Create a new one with `usher token create`.",
             ))
         }
+        None if text.starts_with(FREE_TOKEN_PREFIX) => Err(unauthenticated(
+            "A scheduler's token works only with `usher license free`. Create an API token with `usher token create`.",
+        )),
         None => {
             api.metrics().unknown_api_token();
             Err(unauthenticated(

@@ -84,7 +84,9 @@ impl<T: Display> Serialize for Id<T> {
 
 impl<'de, T: Documented> Deserialize<'de> for Id<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        read_text(deserializer, |text| text.parse().map(Self))
+        // The last character has fewer values, so a mistyped id can have the form that the error describes.
+        let advise = |error| format!("{error}; if it looks like that, it is mistyped");
+        read_text(deserializer, |text| text.parse().map(Self).map_err(advise))
     }
 }
 
@@ -115,5 +117,11 @@ mod tests {
         assert_eq!(pattern("lic", 16), "^lic_[0-9a-hjkmnp-tv-z]{25}[048cgmrw]$");
         let all = encode_base32(&[0xff; 16]);
         assert_eq!((all.len(), all.ends_with('w')), (26, true));
+    }
+
+    #[test]
+    fn an_id_with_an_impossible_last_character_is_called_mistyped() {
+        let read = serde_json::from_str::<Id<licensing::id::LicenseId>>("\"lic_9vm3ea5b80mnxshqebp895ephn\"");
+        assert!(read.unwrap_err().to_string().contains("mistyped"));
     }
 }

@@ -7,6 +7,7 @@ use licensing::ledger::Ledger;
 use licensing::outcome::Rejection;
 use licensing::people::User;
 use licensing::seat::{ClientInfo, EndCause, EndedSession, Session as LiveSession, SessionState};
+use licensing::sharing::Tenure;
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, OwnCall};
@@ -56,7 +57,7 @@ pub struct Session {
     /// The user, from the token that was sent with acquire.
     #[serde(skip_serializing_if = "Option::is_none")]
     user: Option<SessionUser>,
-    /// The units that it holds.
+    /// The units that it holds. An ended session keeps them until `grace_until` if its client may still be running.
     #[serde(skip_serializing_if = "Option::is_none")]
     units: Option<CountsBody>,
     /// The project that the client named. It is not verified.
@@ -191,7 +192,7 @@ impl Session {
         };
         Some(match state {
             SessionState::Live(session) => bare.live(ledger, session),
-            SessionState::Ended(session) => bare.ended(session),
+            SessionState::Ended(session) => bare.ended(ledger, session),
         })
     }
 
@@ -216,9 +217,16 @@ impl Session {
         }
     }
 
-    fn ended(self, session: &EndedSession) -> Self {
+    fn ended(self, ledger: &Ledger, session: &EndedSession) -> Self {
         let (status, reason) = SessionStatus::of(&session.cause);
+        let kept = ledger.holding(session.no).and_then(|holding| match holding.tenure {
+            Tenure::Ghost { until } => Some((CountsBody(holding.demand.units()), Timestamp(until))),
+            Tenure::Session | Tenure::Loan => None,
+        });
+        let (units, grace_until) = kept.filter(|(units, _)| !units.is_empty()).unzip();
         Self {
+            units,
+            grace_until,
             status,
             ended_at: Some(Timestamp(session.ended_at)),
             reason,

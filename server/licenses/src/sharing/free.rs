@@ -12,7 +12,7 @@ use licensing::outcome::Kind;
 use licensing::sharing::{Counter, UnitTerms, listed_near};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
-use usher_api::auth::caller::Caller;
+use usher_api::auth::caller::{Caller, FREE_TOKEN_PREFIX};
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::code::Code;
 use usher_api::http::extract::{InPath, Json, MaybeJson};
@@ -25,8 +25,6 @@ use utoipa::ToSchema;
 use super::facts;
 use crate::licenses::view::named;
 
-const PREFIX: &str = "free_";
-
 /// The license's id, then a MAC.
 fn token_of(api: &Api, license: &License, key: &SecretHash) -> String {
     let mac = api
@@ -35,11 +33,11 @@ fn token_of(api: &Api, license: &License, key: &SecretHash) -> String {
     let mut bytes = [0; 32];
     bytes[..16].copy_from_slice(license.id.as_bytes());
     bytes[16..].copy_from_slice(&mac[..16]);
-    prefixed_base32(PREFIX, &bytes)
+    prefixed_base32(FREE_TOKEN_PREFIX, &bytes)
 }
 
 fn license_of<'a>(api: &Api, ledger: &'a Ledger, token: &str) -> Option<&'a License> {
-    let bytes: [u8; 32] = decode_base32(token.strip_prefix(PREFIX)?)?;
+    let bytes: [u8; 32] = decode_base32(token.strip_prefix(FREE_TOKEN_PREFIX)?)?;
     let license = ledger.license(LicenseId::from_bytes(*bytes.first_chunk()?))?;
     // Comparing keyed hashes reveals nothing by its duration.
     let hash = |token: &str| api.lookup().api_token(token);

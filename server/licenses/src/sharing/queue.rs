@@ -9,11 +9,13 @@ use axum::extract::State;
 use licensing::command::Command;
 use licensing::id::{LicenseId, TicketNo};
 use licensing::ledger::Ledger;
+use licensing::outcome::Outcome;
 use licensing::seat::Session;
 use licensing::sharing::{Counter, Holding, Obstacle, Requester, Tenure, Ticket, Turn};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::auth::steps::Steps;
 use usher_api::http::code::Code;
 use usher_api::http::counts::CountsBody;
 use usher_api::http::extract::{InPath, Json, Query};
@@ -296,17 +298,15 @@ pub(super) async fn end_ticket(
     let license = named(&api, &caller, &text).await?;
     let ticket = digits(&request.value.id).map(TicketNo::new);
     let ticket = ticket.ok_or_else(|| ApiError::field("id", "expected the number that the license's queue shows"))?;
-    if api
-        .cluster()
-        .ledger(|ledger| ledger.ticket(ticket).map(|row| row.license))
-        != Some(license)
-    {
+    let is_own = match api.cluster().ledger(|ledger| Some(ledger.ticket(ticket)?.license)) {
+        Some(owner) => owner == license,
+        None => Steps::of(&api, &caller, &request.bytes).has_run(""),
+    };
+    let end = caller.change(&api, &request.bytes, Command::LeaveQueue { ticket });
+    if !is_own || end.await? == (Outcome::Released { by_this: false }) {
         let detail = "The license has no ticket with this number. Its job may have started or ended.";
         return Err(ApiError::new(Code::NotFound, detail));
     }
-    caller
-        .change(&api, &request.bytes, Command::LeaveQueue { ticket })
-        .await?;
     let _work = api.begin_queue_read(license).await;
     Ok(Answer(
         api.cluster()
