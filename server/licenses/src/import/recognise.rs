@@ -2,7 +2,7 @@
 //!
 //! Licenses cannot be deleted, so a second one of a plan is made only for a row with its own key, reference or id.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use licensing::catalogue::LicenseStatus;
 use licensing::id::{CustomerId, LicenseId, PlanId};
@@ -81,18 +81,28 @@ impl Search<'_> {
 
     /// Refuses a table that an import has seen before, and that has gained a column with references or keys since.
     fn refuse_doubling(&self, wanted: &Wanted<'_>, found: &[Option<LicenseId>]) {
-        let doubles = |license: &&License<'_>| {
+        let first_of = |license: &License<'_>| {
             let customer = wanted.customers.all[license.customer].id;
-            let (first, _) = derived(self.context.api, customer, license.plan, &LicenseName::None);
+            (
+                customer,
+                derived(self.context.api, customer, license.plan, &LicenseName::None).0,
+            )
+        };
+        // These have a row, also if another import has created them since the search.
+        let unnamed = wanted.licenses.iter().filter(|it| it.name == LicenseName::None);
+        let in_table: BTreeSet<_> = unnamed.map(|license| first_of(license).1).collect();
+        let doubles = |license: &&License<'_>| {
+            let (customer, first) = first_of(license);
             let stands =
                 |stored: &licensing::catalogue::License| !matches!(stored.status, LicenseStatus::Revoked { .. });
-            self.is_free(first, customer, license) && self.ledger(|ledger| ledger.license(first).is_some_and(stands))
+            !in_table.contains(&first)
+                && self.is_free(first, customer, license)
+                && self.ledger(|ledger| ledger.license(first).is_some_and(stands))
         };
         let new = wanted.licenses.iter().zip(found).filter(|(_, found)| found.is_none());
-        // A row without a reference or key doubles nothing, also if another import has just created its license.
         let new = new
             .map(|(license, _)| license)
-            .filter(|license| license.name != LicenseName::None && !license.terms.is_void());
+            .filter(|license| !license.terms.is_void());
         let doubling: Vec<_> = new.filter(doubles).collect();
         let [first, _, ..] = doubling[..] else { return };
         if doubling.len() * 2 > wanted.licenses.len() {
