@@ -73,8 +73,8 @@ Example:
   usher session end-job slurm-4711 --license lic_…
 
 The job names itself with USHER_INSTANCE, which has the product's prefix if there is a product file.
-It is no error if it has left nothing, so a run without a job does not test the token. If no node answers,
-the command tries again until --timeout.")]
+It is no error if it has left nothing; such a run does not show whether the token may end sessions.
+If no node answers, the command tries again until --timeout.")]
     EndJob {
         /// The job's instance
         #[arg(value_parser = instance)]
@@ -116,8 +116,11 @@ pub(super) async fn revoke_all(
 }
 
 async fn end_job(client: &Client, output: Output, license: &str, instance: &str) -> Answered {
-    // Tickets first: the end of a session could give one of them its turn. Sessions end even if that fails.
-    let tickets = super::license::end_tickets(client, license, instance).await;
+    // Tickets first: the end of a session could give one of them its turn. Sessions end even if a node refuses that.
+    let tickets = match super::license::end_tickets(client, license, instance).await {
+        Err(error @ (CallError::Unreachable { .. } | CallError::Open { .. })) => return Err(error.into()),
+        answered => answered,
+    };
     let is_own = |session: &Value| session["client"]["instance"] == instance;
     let ended = revoke_all(client, (license, instance), is_own, "its job has ended").await?;
     ended.iter().for_each(remark_on_units);

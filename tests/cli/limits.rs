@@ -50,7 +50,7 @@ fn the_trials_of_a_flood_are_deleted_and_earlier_ones_and_paid_computers_stay() 
         let of_flood = computers().into_iter().filter(|it| it["id"] != honest["id"]);
         let began = of_flood.map(|it| it["activated_at"].as_str().unwrap().to_owned());
         let delete = format!(
-            "license deactivate {id} --trials-since {} -o json",
+            "license deactivate {id} --trials-since {} --idempotency-key cli-of-one-call -o json",
             began.min().unwrap()
         );
         assert_eq!(dev.usher(&delete).expect_code(0).json()["deleted"], 4 - left);

@@ -84,11 +84,11 @@ def test_an_epilog_waits_for_a_restart_and_says_what_stays_in_use(binary: Path, 
         token = cluster.must("POST", "/tokens", {"name": "epilog", "scope": "member-admin", "customer": customer})
         job = {"license_key": pool.key, "hardware_id": "machine-of-ann", "use": {"cores": 16}}
         cluster.must("POST", "/licenses/acquire", job | {"client": {"instance": "slurm-1"}})
-        node = cluster.nodes[2]
+        node, as_team_admin = cluster.nodes[2], cluster.variables | {"USHER_TOKEN": token["token"]}
 
         def epilog(name: str, *more: str) -> subprocess.CompletedProcess[str]:
             words = ("session", "end-job", name, "--license", pool.license, "--url", node.url, *more)
-            return try_command(binary, *words, variables=cluster.variables | {"USHER_TOKEN": token["token"]})
+            return try_command(binary, *words, variables=as_team_admin)
 
         assert "<INSTANCE>" in epilog("slurm\t1").stderr
         node.kill()
@@ -98,6 +98,13 @@ def test_an_epilog_waits_for_a_restart_and_says_what_stays_in_use(binary: Path, 
         node.start()
         done = waiting.result()
         assert (done.returncode, "stay in use until" in done.stderr) == (0, True), done.stderr
+
+        cluster.must("POST", "/licenses/acquire", job | {"hardware_id": "machine-of-ben"})
+        (live,) = cluster.must("GET", f"/sessions?license={pool.license}")["items"]
+        revoke = (binary, "session", "revoke", live["session"], "--reason", "stuck")
+        assert "stay in use until" in try_command(*revoke, variables=as_team_admin).stderr
+        by_staff = try_command(*revoke, variables=cluster.variables)
+        assert (by_staff.returncode, "stay in use" in by_staff.stderr) == (0, False)
 
 
 @pytest.mark.parametrize("release", commits(data_format_max=2))

@@ -137,7 +137,8 @@ def test_subscribers_of_an_archived_price_are_adopted_after_a_preview(
     assert changes(stripe) == []
     assert [usher.must("GET", path) for path in ("/customers", "/billing/subscriptions")] == before
 
-    applied = {each["name"]: each for each in json.loads(run(f"{command} --apply -o json"))["items"]}
+    repeated = run(f"{command} --apply --idempotency-key cli-of-one-call -o json")
+    applied = {each["name"]: each for each in json.loads(repeated)["items"]}
     for member in ("action", "seats", "license_ends_at"):
         assert [each[member] for each in applied.values()] == [each[member] for each in preview.values()]
     assert (applied["imported"]["license_id"], acquire(usher, made["license_key"])) == (made["id"], "granted")

@@ -1,5 +1,6 @@
 //! Reading the ledger's own state: its numbers, its times and its version.
 
+use crate::command::Request;
 use crate::id::{ClusterId, RequestId, Seq};
 use crate::ledger::Ledger;
 use crate::time::{At, SessionTime};
@@ -40,5 +41,11 @@ impl Ledger {
     /// Whether the result of a request is stored.
     pub fn has_answered(&self, request: RequestId) -> bool {
         self.answers.get(request, self.meta.session_time).is_some()
+    }
+
+    /// Whether the stored result for a request's id also belongs to its content.
+    pub fn is_repetition(&self, request: Request) -> bool {
+        let stored = self.answers.get(request.id, self.meta.session_time);
+        stored.is_some_and(|answer| answer.request == request)
     }
 }

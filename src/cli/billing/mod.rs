@@ -345,7 +345,7 @@ impl Noun {
                 return SETTINGS.show_with(output, &settings, "\nThe webhook endpoint is set up.\n");
             }
             Verb::CreatePrice(price) => return price.run(&client, output).await,
-            Verb::Adopt(adopt) => return adopt.run(&client, output).await,
+            Verb::Adopt(adopt) => return adopt.run(&client.for_many_changes(), output).await,
             Verb::Disconnect => {
                 client.call(Call::delete(SETTINGS.path)).await?;
                 client.call(Call::get(SETTINGS.path)).await?

@@ -176,7 +176,7 @@ impl Import {
         report["new"] = new;
         report::write(output, &report, &zone, self.check, self.update)?;
         if self.mail_keys {
-            key_mail::all(&client, &report).await?;
+            key_mail::all(&client.for_many_changes(), &report).await?;
         }
         Ok(())
     }

@@ -265,6 +265,12 @@ async fn a_ticket_whose_connection_ends_is_passed_over_and_an_admin_ends_it() {
     lost.problem(404, "NOT_FOUND");
     assert_eq!(end(keys[winner]).await.expect(200)["total"], 1);
     end("the-third-epilog").await.problem(404, "NOT_FOUND");
+    // Otherwise a used key would show which numbers are tickets of other customers.
+    let probe = pool.server.request("POST", &pool.path("end-ticket"));
+    let probe = probe
+        .header("Idempotency-Key", keys[winner])
+        .json(&json!({"id": "999999"}));
+    Answer::of(probe).await.problem(404, "NOT_FOUND");
 }
 
 #[tokio::test]

@@ -98,7 +98,8 @@ def test_the_longest_keys_are_mailed(usher: OneNode, relay: Relay, binary: Path)
     rows = [f"{nth}@customer.example,coditect:pro,{nth:04}{'Ab3x' * 511}" for nth in range(100)]
     (usher.folder / "licenses.csv").write_text("\n".join(["E-mail,Plan,Key", *rows]))
     connect(usher, relay.settings())
-    assert "queued: 100." in shell(binary, usher, "usher import licenses.csv --mail-keys").stderr
+    repeated = "usher import licenses.csv --mail-keys --idempotency-key cli-of-one-call"
+    assert "queued: 100." in shell(binary, usher, repeated).stderr
     assert rows[7].split(",")[-1] in relay.text("7@customer.example")
 
 

@@ -28,6 +28,12 @@ impl<'a> Steps<'a> {
         self.api.cluster().ledger(|ledger| ledger.has_answered(id))
     }
 
+    /// Whether the same call, with the same path and body, has run its only step before.
+    pub fn is_repetition(&self) -> bool {
+        let request = self.request("");
+        self.api.cluster().ledger(|ledger| ledger.is_repetition(request))
+    }
+
     /// Runs the first step, if the caller is still signed in.
     pub async fn begin(&self, step: &str, command: Command) -> Result<Outcome, ApiError> {
         self.caller.check_still_in(self.api)?;

@@ -85,7 +85,7 @@ impl<T: Display> Serialize for Id<T> {
 impl<'de, T: Documented> Deserialize<'de> for Id<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         // The last character has fewer values, so a mistyped id can have the form that the error describes.
-        let advise = |error| format!("{error}; if it looks like that, it is mistyped");
+        let advise = |error| format!("{error}; if the id has this form, its last character is mistyped");
         read_text(deserializer, |text| text.parse().map(Self).map_err(advise))
     }
 }

@@ -300,7 +300,7 @@ pub(super) async fn end_ticket(
     let ticket = ticket.ok_or_else(|| ApiError::field("id", "expected the number that the license's queue shows"))?;
     let is_own = match api.cluster().ledger(|ledger| Some(ledger.ticket(ticket)?.license)) {
         Some(owner) => owner == license,
-        None => Steps::of(&api, &caller, &request.bytes).has_run(""),
+        None => Steps::of(&api, &caller, &request.bytes).is_repetition(),
     };
     let end = caller.change(&api, &request.bytes, Command::LeaveQueue { ticket });
     if !is_own || end.await? == (Outcome::Released { by_this: false }) {
