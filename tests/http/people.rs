@@ -458,6 +458,8 @@ async fn people_are_sorted_and_filtered_in_pages() {
     ] {
         let new = json!({"email": email, "name": name, "role": "auditor"});
         server.post("/people", new).await.expect(201);
+        // Within one millisecond, the random ids would decide the order.
+        tokio::time::sleep(std::time::Duration::from_millis(5)).await;
     }
     let names = async |query: &str| {
         let (mut names, mut cursor) = (Vec::new(), String::new());
