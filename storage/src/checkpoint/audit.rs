@@ -7,10 +7,10 @@ use licensing::audit::AuditRecord;
 use redb::{ReadableTable, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
-use super::audit_index;
 use super::audit_leaves::TABLE;
 use super::pruned_hashes::{self, Gone, Stored};
 use super::view::{FILE, MARKS, View};
+use super::{audit_index, runs};
 use crate::codec::{self, Kind};
 use crate::error::{Context, Error};
 
@@ -80,19 +80,26 @@ pub(super) fn append(tx: &WriteTransaction, records: &[AuditRecord]) -> Result<(
     let mut table = tx.open_table(TABLE).context(FILE, "write")?;
     let mut fresh = Vec::with_capacity(records.len());
     for record in records {
-        let AuditRecord { index, leaf } = record;
-        if *index < extent.end {
+        if record.index < extent.end {
             check_same(&table, record)?;
-            continue;
+        } else {
+            extent.add(record.index);
+            fresh.push(record);
         }
-        let wrapped = codec::wrap(Kind::AuditLeaf, &index.to_be_bytes(), leaf);
-        table.insert(index, &wrapped[..]).context(FILE, "write")?;
-        extent.add(*index);
-        fresh.push(record);
     }
+    insert(&mut table, fresh.iter().copied())?;
     drop(table);
     audit_index::append(tx, fresh)?;
     store(tx, &extent)
+}
+
+/// Writes records to their table.
+pub(super) fn insert<'a>(
+    table: &mut redb::Table<'_, u64, &'static [u8]>,
+    records: impl ExactSizeIterator<Item = &'a AuditRecord>,
+) -> Result<(), Error> {
+    let wrap = |record: &AuditRecord| codec::wrap(Kind::AuditLeaf, &record.index.to_be_bytes(), &record.leaf);
+    runs::insert(table, records.map(|record| (record.index, wrap(record))))
 }
 
 /// Checks that a record that was written before exists, or was deleted since.

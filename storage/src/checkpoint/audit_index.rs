@@ -14,6 +14,7 @@ use redb::{ReadableTable, TableDefinition, WriteTransaction};
 
 use super::audit_leaves::{TABLE, decode, first_leaf};
 use super::pruned_hashes::{Stored, opened};
+use super::runs;
 use super::view::{Bytes, FILE, View};
 use crate::codec::{self, Kind};
 use crate::error::{Context, Error};
@@ -49,11 +50,8 @@ pub(super) fn append<'a>(
     let mut ends = tx.open_table(ENDS).context(FILE, "write")?;
     for (topic, indexes) in fresh {
         let before = ends.get(&topic[..]).context(FILE, "read")?;
-        let mut place = before.map_or(Ok(0), |wrapped| number(Kind::TopicEnd, &topic, wrapped.value()))?;
-        for index in indexes {
-            write(&mut entries, &key(&topic, index), Place::behind(place))?;
-            place += 1;
-        }
+        let before = before.map_or(Ok(0), |wrapped| number(Kind::TopicEnd, &topic, wrapped.value()))?;
+        let place = write_run(&mut entries, &topic, &indexes, before)?;
         ends.insert(&topic[..], &wrap(Kind::TopicEnd, &topic, place)[..])
             .context(FILE, "write")?;
     }
@@ -76,17 +74,14 @@ pub(super) fn insert(tx: &WriteTransaction, leaves: &[AuditRecord]) -> Result<()
     let mut entries = tx.open_table(ENTRIES).context(FILE, "write")?;
     let mut ends = tx.open_table(ENDS).context(FILE, "write")?;
     for (topic, indexes) in by_topic(leaves) {
-        let mut last = indexes[0];
-        let mut place = if let Some((_, next)) = entry_behind(&entries, &topic, last)? {
+        let (first, last) = (indexes[0], indexes[indexes.len() - 1]);
+        let before = if let Some((_, next)) = entry_behind(&entries, &topic, first)? {
             next.before
         } else {
             let end = ends.get(&topic[..]).context(FILE, "read")?;
             end.map_or(Ok(0), |wrapped| number(Kind::TopicEnd, &topic, wrapped.value()))?
         };
-        for index in indexes {
-            write(&mut entries, &key(&topic, index), Place::behind(place))?;
-            (place, last) = (place + 1, index);
-        }
+        let place = write_run(&mut entries, &topic, &indexes, before)?;
         if let Some(end) = link_behind(&mut entries, &topic, last, place)? {
             ends.insert(&topic[..], &wrap(Kind::TopicEnd, &topic, end)[..])
                 .context(FILE, "write")?;
@@ -118,6 +113,14 @@ fn link_behind(
 }
 
 type Entries<'tx> = redb::Table<'tx, &'static [u8], &'static [u8]>;
+
+/// Writes consecutive entries after the one with the number `before`. Returns the number of the last.
+fn write_run(entries: &mut Entries<'_>, topic: &TopicKey, indexes: &[u64], before: u64) -> Result<u64, Error> {
+    let keys: Vec<_> = indexes.iter().map(|index| key(topic, *index)).collect();
+    let run = keys.iter().enumerate();
+    let run = run.map(|(at, key)| (&key[..], Place::behind(before + at as u64).wrap(key)));
+    runs::insert(entries, run).map(|()| before + keys.len() as u64)
+}
 
 fn write(entries: &mut Entries<'_>, key: &Key, place: Place) -> Result<(), Error> {
     entries

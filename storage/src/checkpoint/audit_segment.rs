@@ -124,12 +124,10 @@ pub(super) fn fill(tx: &WriteTransaction, segment: Segment, size: u64, erased: &
         if let Stored::Gone(gone) = stored {
             dropped.extend(replace_with_hash(&mut table, gone)?);
         } else {
-            table
-                .insert(stored.first(), &stored.wrap()[..])
-                .context(FILE, "write")?;
             fresh.extend(stored.leaf());
         }
     }
+    audit::insert(&mut table, fresh.iter())?;
     drop(table);
     audit_index::drop_entries(tx, &dropped)?;
     audit_index::insert(tx, &fresh)?;

@@ -19,6 +19,7 @@ mod paced;
 mod progress;
 mod proofs;
 mod pruned_hashes;
+mod runs;
 mod section;
 mod table;
 mod unfinished_sessions;

@@ -11,14 +11,14 @@ use licensing::id::Seq;
 use licensing::ledger::Changes;
 use licensing::row::Row;
 use licensing::time::{At, Hour};
-use redb::{Database, ReadableDatabase, TableHandle, WriteTransaction};
+use redb::{Database, ReadableDatabase, ReadableTable, TableHandle, WriteTransaction};
 
 use super::audit_segment::{self, Segment};
 use super::paced::Paced;
 use super::section::{Section, closed};
 use super::view::{FILE, MARK, MARKS, Mark, View, wrap_mark};
 use super::wrapped_rows::WrappedRows;
-use super::{audit, audit_index, audit_leaves, dropping, unfinished_sessions, usage};
+use super::{audit, audit_index, audit_leaves, dropping, runs, unfinished_sessions, usage};
 use crate::disk::{Backend, File, guarded};
 use crate::error::{Context, Error};
 
@@ -197,14 +197,22 @@ fn write_rows(tx: &WriteTransaction, changes: &Changes) -> Result<(), Error> {
     for run in changes.rows.chunk_by(|(one, _), (next, _)| one.table() == next.table()) {
         let section = Section::Ledger(run[0].0.table());
         let mut table = tx.open_table(section.table()).context(FILE, "write")?;
+        let last = table.last().context(FILE, "read")?.map(|(key, _)| key.value().to_vec());
+        let wrap = |key: &[u8], row: &Row| section.wrap(key, &row.encode());
+        let mut appended = Vec::new();
         for (key, row) in run {
             let key = key.to_bytes();
+            if last.as_deref() < Some(&key[..]) {
+                appended.extend(row.as_ref().map(|row| (key, row)));
+                continue;
+            }
             match row {
-                Some(row) => table.insert(&key[..], &section.wrap(&key, &row.encode())[..]),
+                Some(row) => table.insert(&key[..], &wrap(&key, row)[..]),
                 None => table.remove(&key[..]),
             }
             .context(FILE, "write")?;
         }
+        runs::insert(&mut table, appended.iter().map(|(key, row)| (&key[..], wrap(key, row))))?;
     }
     Ok(())
 }
@@ -214,11 +222,9 @@ fn write_wrapped(tx: &WriteTransaction, parts: impl Iterator<Item = Result<Wrapp
     for part in parts {
         let rows = part?;
         let mut table = tx.open_table(rows.section.table()).context(FILE, "write")?;
-        for (key, wrapped) in rows.iter() {
-            table.insert(key, wrapped).context(FILE, "write")?;
-            if rows.section == Section::ClosedUsage {
-                index.note(key)?;
-            }
+        runs::insert(&mut table, rows.iter())?;
+        if rows.section == Section::ClosedUsage {
+            rows.iter().try_for_each(|(key, _)| index.note(key))?;
         }
     }
     index.finish()

@@ -1,7 +1,5 @@
 //! Rows in their envelopes, in the bytes that a frame of a snapshot has. Reading them allocates nothing.
 
-use std::iter::from_fn;
-
 use super::section::Section;
 
 /// Some rows of a section in key order, each in its envelope.
@@ -34,9 +32,9 @@ impl WrappedRows {
     }
 
     /// Each key with its row.
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
+    pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = (&[u8], &[u8])> {
         let mut rest = &self.bytes[..];
-        from_fn(move || take_row(&mut rest))
+        (0..self.count).map(move |_| take_row(&mut rest).expect("the rows are counted"))
     }
 
     /// The payload of a frame.

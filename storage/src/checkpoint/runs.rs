@@ -1,0 +1,71 @@
+//! Inserts runs of neighbouring keys, such as new sessions and audit records, which are most of what a checkpoint writes.
+//!
+//! A cursor of redb collects a run and then builds its pages once. A single insert searches the tree and changes a page.
+
+use std::ops::Bound;
+
+use redb::{CursorError, Key, Table};
+
+use super::view::FILE;
+use crate::error::{Context, Error};
+
+/// A cursor rebuilds the page that it starts in, so a shorter run is inserted key by key.
+const RUN_MIN: usize = 8;
+
+/// Inserts or replaces entries. It is fast while their keys ascend and no stored key is among them.
+pub(super) fn insert<'k, K: Key + 'static, V: AsRef<[u8]>>(
+    table: &mut Table<'_, K, &'static [u8]>,
+    entries: impl ExactSizeIterator<Item = (K::SelfType<'k>, V)>,
+) -> Result<(), Error> {
+    let is_long = entries.len() >= RUN_MIN;
+    let mut entries = entries.peekable();
+    if let Some((first, _)) = entries.peek().filter(|_| is_long) {
+        let mut cursor = table.lower_bound_mut(Bound::Included(first)).context(FILE, "write")?;
+        while let Some((key, value)) = entries.peek() {
+            match cursor.insert_before(key, value.as_ref()) {
+                Err(CursorError::UnorderedKey) => break,
+                inserted => inserted.context(FILE, "write")?,
+            }
+            entries.next();
+        }
+        cursor.close().context(FILE, "write")?;
+    }
+    entries.try_for_each(|(key, value)| table.insert(key, value.as_ref()).map(drop).context(FILE, "write"))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use redb::backends::InMemoryBackend;
+    use redb::{Database, ReadableTable, TableDefinition};
+
+    use super::*;
+
+    #[test]
+    fn any_keys_give_the_same_table_as_single_inserts() {
+        let db = Database::builder().create_with_backend(InMemoryBackend::new()).unwrap();
+        let tx = db.begin_write().unwrap();
+        let mut table = tx.open_table(TableDefinition::<u64, &[u8]>::new("runs")).unwrap();
+        let mut expected = BTreeMap::new();
+        let runs: [Vec<u64>; 8] = [
+            (1_000..2_000).collect(),
+            (3_000..3_003).collect(),
+            (2_000..2_500).collect(),
+            (2_900..3_100).collect(),
+            (1_500..1_600).collect(),
+            (0..100).rev().collect(),
+            (4_000..4_010).chain([4_009, 4_005, 4_020]).collect(),
+            Vec::new(),
+        ];
+        for (round, keys) in runs.into_iter().enumerate() {
+            let value = |at| format!("{round} {at}").into_bytes();
+            let entries = || keys.iter().enumerate().map(|(at, key)| (*key, value(at)));
+            insert(&mut table, entries()).unwrap();
+            expected.extend(entries());
+            let stored = table.iter().unwrap().map(Result::unwrap);
+            let stored: BTreeMap<_, _> = stored.map(|(key, row)| (key.value(), row.value().to_vec())).collect();
+            assert_eq!(stored, expected, "round {round}");
+        }
+    }
+}
