@@ -3,6 +3,8 @@
 //! The lookup key is shared by the cluster's nodes and never leaves them. Without it, a stolen log or backup cannot be
 //! used to check guesses.
 
+use std::sync::Arc;
+
 use hmac::{Hmac, KeyInit, Mac};
 use licensing::activation::Part;
 use licensing::command::Request;
@@ -16,7 +18,21 @@ use zeroize::Zeroizing;
 
 /// The key of all keyed hashes of a cluster.
 #[derive(Clone)]
-pub struct LookupKey(Zeroizing<[u8; 32]>);
+pub struct LookupKey(Arc<Keyed>);
+
+struct Keyed {
+    bytes: Zeroizing<[u8; 32]>,
+    /// A MAC without input. Starting from a copy saves two of the five blocks that a short input takes.
+    mac: Hmac<Sha256>,
+}
+
+/// The MAC is as secret as the key, and does not wipe itself.
+impl Drop for Keyed {
+    fn drop(&mut self) {
+        self.mac = hmac(&[0; 32]);
+        std::hint::black_box(&self.mac);
+    }
+}
 
 /// The prefix of session ids.
 const SESSION_PREFIX: &str = "sid_";
@@ -74,12 +90,15 @@ impl std::fmt::Debug for SessionId {
 
 impl LookupKey {
     pub fn from_bytes(bytes: [u8; 32]) -> Self {
-        Self(Zeroizing::new(bytes))
+        Self(Arc::new(Keyed {
+            mac: hmac(&bytes),
+            bytes: Zeroizing::new(bytes),
+        }))
     }
 
     /// The key's bytes, for the key file and for joining nodes.
     pub fn as_bytes(&self) -> &[u8; 32] {
-        &self.0
+        &self.0.bytes
     }
 
     /// The hash of a license key. `key` must be in canonical form.
@@ -232,13 +251,11 @@ impl LookupKey {
     }
 
     fn refusal_mac(&self, said: &[u8]) -> Hmac<Sha256> {
-        let key = self.purpose(b"refusal link");
-        let mac = Hmac::<Sha256>::new_from_slice(&key[..]).expect("HMAC takes keys of any length");
-        mac.chain_update(said)
+        hmac(&self.purpose(b"refusal link")).chain_update(said)
     }
 
     fn mac(&self, context: &[u8], parts: &[&[u8]]) -> [u8; 32] {
-        let mut mac = Hmac::<Sha256>::new_from_slice(&self.0[..]).expect("HMAC takes keys of any length");
+        let mut mac = self.0.mac.clone();
         for part in std::iter::once(&context).chain(parts) {
             // Hash lengths before contents, so that different lists of parts never give the same input.
             mac.update(&(part.len() as u64).to_le_bytes());
@@ -251,6 +268,10 @@ impl LookupKey {
 /// The hash of a fingerprint in tokens. It is not keyed, because the client checks it.
 pub fn fingerprint_hash(fingerprint: &str) -> FingerprintHash {
     FingerprintHash::from_bytes(Sha256::digest(fingerprint.as_bytes()).into())
+}
+
+fn hmac(key: &[u8; 32]) -> Hmac<Sha256> {
+    Hmac::new_from_slice(key).expect("HMAC takes keys of any length")
 }
 
 fn first_half(bytes: [u8; 32]) -> [u8; 16] {
