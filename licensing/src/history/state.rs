@@ -4,7 +4,7 @@
 //! counts the license's seats, or by a tick. If seats are still in use, the next hours are opened with them up to the
 //! current one, so that an hour without events still includes the seats held in it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::digest::Sum;
 use crate::history::{Refusal, UsageHour};
@@ -42,6 +42,24 @@ pub(crate) struct Hours {
     by_hour: BTreeSet<(Hour, LicenseId)>,
     /// Closed hours that were not taken yet.
     closed: Vec<UsageHour>,
+    units: LastUnits,
+}
+
+/// The last unit of each counter. Under load, many commands in a row count for the same license, and need no hash.
+#[derive(Debug, Default)]
+struct LastUnits(BTreeMap<u8, ((LicenseId, Hour), Sum)>);
+
+impl LastUnits {
+    fn get(&mut self, license: LicenseId, hour: Hour, name: u8) -> Sum {
+        match self.0.get(&name) {
+            Some((of, unit)) if *of == (license, hour) => *unit,
+            _ => {
+                let unit = unit(license, hour, name);
+                self.0.insert(name, ((license, hour), unit));
+                unit
+            }
+        }
+    }
 }
 
 impl Hours {
@@ -74,7 +92,7 @@ impl Hours {
         }
         let counted = self.rows.edit((license, now), |row| {
             *row.counter(what) += 1;
-            unit(license, now, Some(what))
+            self.units.get(license, now, name(what))
         });
         counted.is_some()
     }
@@ -86,7 +104,7 @@ impl Hours {
             self.rows.edit((license, now), |row| {
                 let more = held - row.peak;
                 row.peak = held;
-                times(peak_unit(license, now), u64::from(more))
+                times(self.units.get(license, now, PEAK), u64::from(more))
             });
         }
     }
@@ -175,27 +193,25 @@ impl UsageHour {
     }
 }
 
+/// The names of the row itself and of its peak in the digest.
+const ROW: u8 = 0;
+const PEAK: u8 = 6;
+
+/// The name of a counter in the digest.
+const fn name(what: Counted) -> u8 {
+    match what {
+        Counted::Allowance => 1,
+        Counted::Renewal => 2,
+        Counted::Release => 3,
+        Counted::Expiry => 4,
+        Counted::Revocation => 5,
+        Counted::Refusal(reason) => 16 + reason as u8,
+    }
+}
+
 /// The amount that one more event adds to the digest: a hash of the counter's name. A counter's summand is its value
-/// times this, so that counting needs one hash and not the rest of the row. Without a name it is the summand of the row
-/// itself.
-fn unit(license: LicenseId, hour: Hour, what: Option<Counted>) -> Sum {
-    let name = match what {
-        None => 0,
-        Some(Counted::Allowance) => 1,
-        Some(Counted::Renewal) => 2,
-        Some(Counted::Release) => 3,
-        Some(Counted::Expiry) => 4,
-        Some(Counted::Revocation) => 5,
-        Some(Counted::Refusal(reason)) => 16 + reason as u8,
-    };
-    named_unit(license, hour, name)
-}
-
-fn peak_unit(license: LicenseId, hour: Hour) -> Sum {
-    named_unit(license, hour, 6)
-}
-
-fn named_unit(license: LicenseId, hour: Hour, name: u8) -> Sum {
+/// times this, so that counting needs at most one hash and not the rest of the row.
+fn unit(license: LicenseId, hour: Hour, name: u8) -> Sum {
     Sum::of(&[
         &[Table::UsageHours.number(), name],
         license.as_bytes(),
@@ -209,16 +225,16 @@ fn times(unit: Sum, n: u64) -> Sum {
 
 /// An hour's part of the digest. Each counter has its own hash, so that counting needs only that one.
 pub(crate) fn sum(row: &UsageHour) -> Sum {
-    let unit = |what| unit(row.license, row.hour, what);
-    let mut sum = unit(None);
-    sum += times(peak_unit(row.license, row.hour), u64::from(row.peak));
-    sum += times(unit(Some(Counted::Allowance)), row.grants);
-    sum += times(unit(Some(Counted::Renewal)), row.renewals);
-    sum += times(unit(Some(Counted::Release)), row.releases);
-    sum += times(unit(Some(Counted::Expiry)), row.expiries);
-    sum += times(unit(Some(Counted::Revocation)), row.revocations);
+    let unit = |name| unit(row.license, row.hour, name);
+    let mut sum = unit(ROW);
+    sum += times(unit(PEAK), u64::from(row.peak));
+    sum += times(unit(name(Counted::Allowance)), row.grants);
+    sum += times(unit(name(Counted::Renewal)), row.renewals);
+    sum += times(unit(name(Counted::Release)), row.releases);
+    sum += times(unit(name(Counted::Expiry)), row.expiries);
+    sum += times(unit(name(Counted::Revocation)), row.revocations);
     for (reason, count) in &row.refusals {
-        sum += times(unit(Some(Counted::Refusal(*reason))), *count);
+        sum += times(unit(name(Counted::Refusal(*reason))), *count);
     }
     sum
 }
