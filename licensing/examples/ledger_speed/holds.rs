@@ -66,18 +66,18 @@ pub(super) fn measure() {
     }
 }
 
-fn license() -> LicenseId {
+pub(super) fn license() -> LicenseId {
     LicenseId::from_bytes(scattered(1))
 }
 
 /// A ledger with one large license.
-fn sell(version: ClusterVersion, units: &Counts) -> World {
+pub(super) fn sell(version: ClusterVersion, units: &Counts) -> World {
     let mut world = World::at(version, 0);
     let (mut like, plan) = (
         world.ledger.plans(None).next().unwrap().clone(),
         PlanId::from_bytes([4; 16]),
     );
-    (like.terms.seats, like.terms.sessions_per_holder_max) = (100_000, 10_000);
+    (like.terms.seats, like.terms.sessions_per_holder_max) = (1_000_000, 10_000);
     let (amount, counting) = (JOBS, Counting::Sum);
     world.apply(Command::SetPlanUnits(Box::new(SetPlanUnits {
         plan: Write::Create(CreatePlan {

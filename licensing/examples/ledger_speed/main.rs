@@ -3,6 +3,7 @@
 //! With `activations` in place of the number: the memory of a million activations, and what they cost other calls.
 //! With `queue`: what 1,000 tickets and 1,000 rules cost the calls of their own license and of others.
 //! With `holds`: the longest commands that one customer can cause.
+//! With `replay`: the recovery of a million sessions with machine marks, from the log and from their rows.
 //!
 //! One thread, no disk and no network: what is measured is `apply` alone.
 
@@ -15,6 +16,7 @@
 
 mod holds;
 mod queue;
+mod replay;
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -39,17 +41,21 @@ use licensing::write::Write;
 const SEATS: u64 = 100;
 const START: u64 = 1_760_000_000_000;
 
+/// As in the server.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() {
-    if std::env::args().nth(1).as_deref() == Some("activations") {
-        return activations(1_000_000);
+    match std::env::args().nth(1).as_deref() {
+        Some("activations") => activations(1_000_000),
+        Some("queue") => queue::measure(),
+        Some("holds") => holds::measure(),
+        Some("replay") => replay::measure(),
+        count => seat_calls(count.map_or(1_000_000, |text| text.parse().unwrap())),
     }
-    if std::env::args().nth(1).as_deref() == Some("queue") {
-        return queue::measure();
-    }
-    if std::env::args().nth(1).as_deref() == Some("holds") {
-        return holds::measure();
-    }
-    let sessions: u64 = std::env::args().nth(1).map_or(1_000_000, |text| text.parse().unwrap());
+}
+
+fn seat_calls(sessions: u64) {
     println!("{sessions} sessions, {SEATS} of each license");
     let mut world = World::new(sessions.div_ceil(SEATS));
 
