@@ -4,6 +4,8 @@
 //! are full in the first case. In the second, a full chunk gives entries to a neighbour before it is split.
 
 use std::ops::{Bound, RangeBounds};
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
 
 /// A chunk with this many entries must give some away.
 const FULL: usize = 128;
@@ -20,6 +22,15 @@ pub(crate) struct Packed<K, V = ()> {
     /// None is empty.
     chunks: Vec<Chunk<K, V>>,
     len: usize,
+    last_place: LastPlace,
+}
+
+/// Where the last search ended. A command looks up the same key several times, so each search tries this place first.
+/// It may be outdated, and no result depends on it.
+#[derive(Debug, Default)]
+struct LastPlace {
+    chunk: AtomicUsize,
+    position: AtomicUsize,
 }
 
 #[derive(Debug)]
@@ -31,8 +42,11 @@ struct Chunk<K, V> {
 
 impl<K, V> Default for Packed<K, V> {
     fn default() -> Self {
-        let chunks = Vec::new();
-        Self { chunks, len: 0 }
+        Self {
+            chunks: Vec::new(),
+            len: 0,
+            last_place: LastPlace::default(),
+        }
     }
 }
 
@@ -123,9 +137,22 @@ impl<K: Copy + Ord, V> Packed<K, V> {
 
     /// The chunk with the last key that `is_before`, and the position after that key.
     fn place(&self, is_before: impl Fn(&K) -> bool) -> (usize, usize) {
-        let chunk = count_first(&self.chunks, |it| is_before(&it.first)).saturating_sub(1);
-        let entries = self.chunks.get(chunk).map_or(&[][..], |it| &it.entries);
-        (chunk, count_first(entries, |(key, _)| is_before(key)))
+        let starts_before = |chunk: &Chunk<K, V>| is_before(&chunk.first);
+        let is_before = |(key, _): &(K, V)| is_before(key);
+        let last = &self.last_place;
+        let (mut chunk, mut position) = (last.chunk.load(Relaxed), last.position.load(Relaxed));
+        if !ends_at(&self.chunks, chunk + 1, starts_before) {
+            let Some(found) = count_first(&self.chunks, starts_before).checked_sub(1) else {
+                return (0, 0);
+            };
+            chunk = found;
+        } else if ends_at(&self.chunks[chunk].entries, position, is_before) {
+            return (chunk, position);
+        }
+        position = count_from_end(&self.chunks[chunk].entries, is_before);
+        last.chunk.store(chunk, Relaxed);
+        last.position.store(position, Relaxed);
+        (chunk, position)
     }
 
     fn make_room(&mut self, full: usize, was_appended: bool) {
@@ -168,6 +195,12 @@ impl<K: Copy + Ord, V> Packed<K, V> {
     }
 }
 
+/// Whether exactly `count` items are before the key, and at least one.
+fn ends_at<T>(items: &[T], count: usize, is_before: impl Fn(&T) -> bool) -> bool {
+    let holds_at = |at: usize| items.get(at).is_some_and(&is_before);
+    count > 0 && holds_at(count - 1) && !holds_at(count)
+}
+
 /// Like `partition_point`, but faster if the items are not in the processor's cache. A binary search waits for each
 /// item before it knows the next. This one advances in equal steps, so the processor fetches several at once.
 fn count_first<T>(items: &[T], is_before: impl Fn(&T) -> bool) -> usize {
@@ -185,6 +218,17 @@ fn count_first<T>(items: &[T], is_before: impl Fn(&T) -> bool) -> usize {
     count
 }
 
+/// The same within a chunk. It searches backwards, and so fetches the entries that an insert or a removal then moves.
+fn count_from_end<T>(items: &[T], is_before: impl Fn(&T) -> bool) -> usize {
+    let mut count = items.len();
+    for step in [1 << STEP_BITS, 1] {
+        while count >= step && !is_before(&items[count - step]) {
+            count -= step;
+        }
+    }
+    count
+}
+
 /// Builds a map at once, with room in each chunk. Of entries with the same key, any one is kept.
 impl<K: Copy + Ord, V> FromIterator<(K, V)> for Packed<K, V> {
     fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
@@ -197,7 +241,11 @@ impl<K: Copy + Ord, V> FromIterator<(K, V)> for Packed<K, V> {
             entries.extend(rest.by_ref().take(ROOMY));
             chunks.push(Chunk { first, entries });
         }
-        Self { chunks, len }
+        Self {
+            chunks,
+            len,
+            ..Self::default()
+        }
     }
 }
 
@@ -212,6 +260,7 @@ impl<K: Copy + Ord, V: Eq> Eq for Packed<K, V> {}
 
 #[cfg(test)]
 mod tests {
+    use std::cell::Cell;
     use std::collections::BTreeMap;
 
     use proptest::prelude::*;
@@ -269,6 +318,34 @@ mod tests {
         let items: Vec<usize> = (0..600).collect();
         for (len, count) in (0..=600).flat_map(|len| (0..=len).map(move |count| (len, count))) {
             assert_eq!(count_first(&items[..len], |item| *item < count), count, "of {len}");
+            assert_eq!(count_from_end(&items[..len], |item| *item < count), count, "of {len}");
+        }
+    }
+
+    #[test]
+    fn a_repeated_search_compares_at_most_four_keys() {
+        let set: Packed<u32> = (0..20_000).map(|key| (key * 2, ())).collect();
+        for wanted in (0..40_000).step_by(333) {
+            let compared = Cell::new(0);
+            let is_before = |key: &u32| {
+                compared.update(|count| count + 1);
+                *key <= wanted
+            };
+            assert_eq!(set.place(|key| *key <= wanted), set.place(is_before));
+            assert!(compared.get() <= 4, "{} for {wanted}", compared.get());
+        }
+    }
+
+    #[test]
+    fn no_result_depends_on_the_last_place() {
+        let set: Packed<u32> = (1..=300).map(|key| (key * 2, ())).collect();
+        for (chunk, position) in (0..5).flat_map(|chunk| (0..=FULL).map(move |position| (chunk, position))) {
+            for key in 0..604 {
+                set.last_place.chunk.store(chunk, Relaxed);
+                set.last_place.position.store(position, Relaxed);
+                let is_stored = key % 2 == 0 && (2..=600).contains(&key);
+                assert_eq!(set.get(key).is_some(), is_stored, "{key} after {chunk}, {position}");
+            }
         }
     }
 
