@@ -18,10 +18,10 @@ const CALLS: u64 = 3_200;
 
 /// For each call: allocations in tenths, allocated bytes, and the bytes that stay. Update them with an intended change.
 const RECORDED: [(&str, [i64; 3]); 5] = [
-    ("acquire", [121, 1_802, 571]),
+    ("acquire", [81, 1_672, 561]),
     ("heartbeat", [10, 326, 0]),
-    ("release", [92, 1_299, -324]),
-    ("activation", [118, 2_067, 580]),
+    ("release", [62, 1_307, -314]),
+    ("activation", [88, 2_075, 580]),
     ("check", [10, 240, 0]),
 ];
 

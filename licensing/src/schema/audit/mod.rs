@@ -207,7 +207,9 @@ impl AuditLeaf {
 
     /// The canonical bytes.
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_stdvec(self).expect("a leaf is plain data of known lengths, which postcard takes")
+        // Enough for the record of an acquire, whose buffer would otherwise grow four times.
+        postcard::to_extend(self, Vec::with_capacity(128))
+            .expect("a leaf is plain data of known lengths, which postcard takes")
     }
 
     /// Decodes canonical bytes.

@@ -6,7 +6,8 @@ use crate::id::SessionNo;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum HolderSessions {
     One(SessionNo),
-    Many(Vec<SessionNo>),
+    #[allow(clippy::box_collection, reason = "it saves 8 bytes for each holder with one session")]
+    Many(Box<Vec<SessionNo>>),
 }
 
 impl HolderSessions {
@@ -19,7 +20,7 @@ impl HolderSessions {
 
     pub(crate) fn add(&mut self, no: SessionNo) {
         match self {
-            Self::One(first) => *self = Self::Many(vec![(*first).min(no), (*first).max(no)]),
+            Self::One(first) => *self = Self::Many(Box::new(vec![(*first).min(no), (*first).max(no)])),
             Self::Many(nos) => {
                 let place = nos.partition_point(|known| *known < no);
                 nos.insert(place, no);
