@@ -189,8 +189,10 @@ macro_rules! all_tables {
 
             /// Every row in key order, for checks and examples. Storage uses the changed rows instead.
             pub fn rows(&self) -> impl Iterator<Item = Row> + '_ {
-                std::iter::once(Row::Meta(self.meta.clone()))
-                    $(.chain(self.$($field).+.iter().cloned().map(Row::$row)))+
+                // A chain of all tables would be compiled again for each caller.
+                let tables: [Box<dyn Iterator<Item = Row>>; _] =
+                    [$(Box::new(self.$($field).+.iter().cloned().map(Row::$row))),+];
+                std::iter::once(Row::Meta(self.meta.clone())).chain(tables.into_iter().flatten())
             }
 
             /// The digest of all rows: equal exactly if the rows are equal. The cost does not depend on the size of the
