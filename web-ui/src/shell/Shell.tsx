@@ -14,7 +14,7 @@ import { useDisclosure } from '@mantine/hooks';
 import { IconBook, IconMoon, IconSearch, IconSun } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { Link, Outlet, useLocation, useNavigate } from '@tanstack/react-router';
-import { lazy, Suspense, useCallback, useEffect, useRef, useState } from 'react';
+import { lazy, Suspense, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react';
 import { Problem, UNREACHABLE } from '../api/client';
 import { queries } from '../api/queries';
 import { type Account, useZoneAtSignIn } from '../auth/login';
@@ -235,8 +235,10 @@ function SchemeToggle() {
 /** Keyboard shortcuts: `/` and Ctrl K open the search, `g` and a letter opens a page. */
 function useKeys(places: readonly NavigationItem[], search: (() => void) | null) {
   const navigate = useNavigate();
-  const since = useRef(0);
-  useEffect(() => {
+  // In the time of the events, because a busy page handles them late.
+  const letterUntil = useRef(0);
+  // The keys must work as soon as the page is visible.
+  useLayoutEffect(() => {
     const pressed = (event: KeyboardEvent) => {
       if (search && (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'k') {
         event.preventDefault();
@@ -249,9 +251,9 @@ function useKeys(places: readonly NavigationItem[], search: (() => void) | null)
         event.preventDefault();
         search();
       } else if (event.key === 'g') {
-        since.current = Date.now();
-      } else if (Date.now() - since.current < 1200) {
-        since.current = 0;
+        letterUntil.current = event.timeStamp + 1200;
+      } else if (event.timeStamp < letterUntil.current) {
+        letterUntil.current = 0;
         const place = places.find(({ key }) => key === event.key);
         if (place) void navigate({ to: place.to });
       }

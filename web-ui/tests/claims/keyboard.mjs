@@ -9,8 +9,14 @@ test('the_keyboard_finds_and_opens_a_license', async ({ page, server }) => {
   await server.sell({ product: 'Keymaster', customer: 'Finders & Co', seats: 1 });
   await signIn(page, server.url, server.token);
   await page.getByRole('heading', { name: 'Overview' }).waitFor();
-  await page.keyboard.press('g');
-  await page.keyboard.press('a');
+  // The page is busy after the first key, and a person does not wait for it.
+  await page.evaluate(() => {
+    const work = () => {
+      for (const until = Date.now() + 1300; Date.now() < until; );
+    };
+    window.addEventListener('keydown', work, { once: true });
+  });
+  await Promise.all([page.keyboard.press('g'), page.keyboard.press('a')]);
   await page.getByRole('heading', { name: 'Activity' }).waitFor();
   await page.keyboard.press('Control+k');
   await page.getByPlaceholder('Paste a key').fill('finders');
