@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from dataclasses import dataclass
 from urllib.parse import SplitResult, urlsplit
 
 from ._errors import misread
+from ._frozen import frozen
 
 _PRINTABLE = r"[\x21-\x7e]*"
 
 
-@dataclass(frozen=True)
+@frozen
 class Server:
     """One address of the list."""
 

@@ -7,11 +7,12 @@ signed, so they are only displayed.
 from __future__ import annotations
 
 import contextlib
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import Any, Dict, Iterator, Mapping, Optional, Tuple
 
 from ._claims import PermitClaims, SessionClaims
 from ._errors import SignatureInvalid
+from ._frozen import frozen
 from ._parts import Parts
 from ._trust import Roots, fingerprint_hash, verify, verify_permit
 
@@ -21,7 +22,7 @@ STRICT = "strict"
 BORROWED = "borrowed"
 
 
-@dataclass(frozen=True)
+@frozen
 class Verifier:
     """What a token must match: the pinned roots, this machine and, if the application names it, its product."""
 
@@ -53,7 +54,7 @@ def _asking_for_key() -> Iterator[None]:
         raise
 
 
-@dataclass(frozen=True)
+@frozen
 class Display:
     """The unsigned details of an answer, for display."""
 
@@ -72,7 +73,7 @@ class Display:
         }
 
 
-@dataclass(frozen=True)
+@frozen
 class Allowance:
     """A verified answer to acquire or heartbeat."""
 

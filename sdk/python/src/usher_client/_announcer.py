@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import queue
 import threading
-from dataclasses import dataclass
 from typing import Any, Callable, List, Optional, Union
 
+from ._frozen import frozen
 from ._log import log
 from ._state import State, StateChange
 
@@ -19,7 +19,7 @@ PositionCallback = Callable[[int], object]
 Event = Union[StateChange, int]
 
 
-@dataclass(frozen=True)
+@frozen
 class Callbacks:
     """The application's callbacks."""
 

@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from dataclasses import dataclass, field
+from dataclasses import field
 from datetime import date
 from types import MappingProxyType
 from typing import Any, Callable, Dict, FrozenSet, Mapping, Optional, Tuple, Union
 
 from ._ed25519 import PublicKey, decode
+from ._frozen import frozen
 from ._strict_json import Members, one_of, text, whole
 
 Entitlement = Union[bool, int, str]
@@ -24,7 +25,7 @@ _SECONDS = "a whole number of seconds"
 _CODE = "a code of 1 to 64 bytes without control characters"
 
 
-@dataclass(frozen=True)
+@frozen
 class Certificate:
     """The claims of one issuer certificate; docs/reference/tokens.md explains each."""
 
@@ -58,7 +59,7 @@ class Certificate:
         return self.products is None or product in self.products
 
 
-@dataclass(frozen=True)
+@frozen
 class EndlessCertificate:
     """The claims of the certificate of endless permits; docs/reference/tokens.md explains each."""
 
@@ -97,7 +98,7 @@ class Dated:
         return released is None or self.upd is None or (released - date(1970, 1, 1)).days * 86_400 <= self.upd
 
 
-@dataclass(frozen=True)
+@frozen
 class SessionClaims(Dated):
     """The claims of a session token; docs/reference/tokens.md explains each."""
 
@@ -163,7 +164,7 @@ class SessionClaims(Dated):
         return self.gex - self.iat
 
 
-@dataclass(frozen=True)
+@frozen
 class PermitClaims(Dated):
     """The claims of a permit; docs/reference/tokens.md explains each."""
 

@@ -10,17 +10,18 @@ from __future__ import annotations
 import sys
 import threading
 import time
-from dataclasses import dataclass
 from functools import lru_cache
 from pathlib import Path
 from typing import Callable, Protocol
+
+from ._frozen import frozen
 
 # The longest single wait. Waiting uses a clock that stops in suspend, so after a resume the client notices within this
 # many seconds that its token has ended.
 SLICE_SECONDS = 10.0
 
 
-@dataclass(frozen=True)
+@frozen
 class Reading:
     """The clocks' values at one moment, in seconds."""
 

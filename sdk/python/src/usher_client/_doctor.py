@@ -27,6 +27,7 @@ from ._doctor_activation import at_server, of_permit
 from ._errors import ConnectionFailed, UpdatesEnded, UsherError, WrongProduct, is_frozen
 from ._findings import FAIL, OK, WARN, Finding
 from ._fingerprint import Fingerprint, Grade
+from ._frozen import frozen
 from ._http import CallFailed, Response, Transport
 from ._keys import KeptKey, Keys
 from ._log import log, redacted
@@ -84,7 +85,7 @@ class Diagnosis:
         return as_text(self.findings)
 
 
-@dataclass(frozen=True)
+@frozen
 class Options:
     """The arguments of `doctor`. The environment gives the rest, as for `seat()`."""
 

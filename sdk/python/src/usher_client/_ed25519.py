@@ -10,12 +10,14 @@ import base64
 import binascii
 import hashlib
 import re
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import lru_cache
 from typing import Optional
 
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
+
+from ._frozen import frozen
 
 _P = 2**255 - 19
 _L = 2**252 + 27742317777372353535851937790883648493
@@ -27,7 +29,7 @@ _SMALL_ORDER_Y = frozenset({0, 1, _P - 1, _Y8, _P - _Y8})
 _BASE64URL = re.compile(r"[A-Za-z0-9_-]*")
 
 
-@dataclass(frozen=True)
+@frozen
 class PublicKey:
     """A public key that verifies artefacts, and its name: the RFC 7638 thumbprint."""
 

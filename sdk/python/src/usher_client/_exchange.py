@@ -8,7 +8,7 @@ is ignored too.
 from __future__ import annotations
 
 import json
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Union
 
 from ._address import Server
@@ -23,6 +23,7 @@ from ._errors import (
     UserRequired,
     UsherError,
 )
+from ._frozen import frozen
 from ._http import CallFailed, Response, Transport, hints_at_tls
 from ._log import log
 from ._messages import Call, Denied, Done, Granted, Kind, Missed, Outcome, Permitted, Queued
@@ -37,7 +38,7 @@ _METHODS = {Kind.ACQUIRE: "POST", Kind.HEARTBEAT: "PUT", Kind.RELEASE: "POST", K
 _NOT_DONE = frozenset({"NO_LEADER", "OVERLOADED", "PROVIDER_UNAVAILABLE", "RATE_LIMITED"})
 
 
-@dataclass(frozen=True)
+@frozen
 class Identity:
     """What an acquire says about the license, the machine, the user and the application."""
 

@@ -9,11 +9,12 @@ from __future__ import annotations
 import re
 import stat
 import sys
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 from typing import Dict, Iterable, Iterator, Optional, Tuple
 
 from . import _platform_ids
+from ._frozen import frozen
 
 _MACHINE_ID_FILES = ("etc/machine-id", "var/lib/dbus/machine-id")
 _MACHINE_ID = re.compile(r"[0-9a-f]{32}")
@@ -46,7 +47,7 @@ _ADDRESS = r"[0-9a-f]{2}(:[0-9a-f]{2}){5}"
 _LOCALLY_ADMINISTERED = 0x02
 
 
-@dataclass(frozen=True)
+@frozen
 class Hardware:
     """The ids that were found. An id that cannot be trusted is absent."""
 

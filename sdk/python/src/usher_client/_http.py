@@ -11,12 +11,13 @@ import re
 import selectors
 import socket
 import time
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Callable, Dict, Mapping, Optional, Sequence, Set
 from urllib.parse import urljoin, urlsplit
 
 from ._address import Server
 from ._errors import ConfigurationError, ConnectionFailed, UsherError, unreached
+from ._frozen import frozen
 from ._log import log
 from ._network import http, load, ssl
 from ._problems import web_address
@@ -33,7 +34,7 @@ _SHOWN_CHARACTERS_MAX = 200
 _TLS_ALERT = b"\x15\x03"
 
 
-@dataclass(frozen=True)
+@frozen
 class Response:
     """An answer: its status, its body and the headers that are used."""
 

@@ -7,9 +7,9 @@ decoded only after the signature was verified.
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
 
 from ._ed25519 import PublicKey, decode
+from ._frozen import frozen
 from ._strict_json import Members, refuse
 
 ISSUER_TYP = "usher-issuer+jwt"
@@ -22,7 +22,7 @@ SIGNATURE_BYTES = 64
 _HEADER = re.compile(rb'\{"alg":"Ed25519","typ":"([^"]*)","kid":"([A-Za-z0-9_-]{43})"\}')
 
 
-@dataclass(frozen=True)
+@frozen
 class Unverified:
     """An artefact of the right form whose signature was not verified yet. Only its signer's name may be used."""
 

@@ -13,6 +13,7 @@ from . import _pasted
 from ._clock import Reading
 from ._errors import ConfigurationError
 from ._files import BROKEN, erase, make_directory, read_private, replace_private
+from ._frozen import frozen
 from ._log import log
 from ._permit import HeldPermit
 from ._permit_files import PermitFiles, key_hash
@@ -69,7 +70,7 @@ def _read(path: Path) -> Optional[Tuple[str, object]]:
     return None
 
 
-@dataclass(frozen=True)
+@frozen
 class Choice:
     """What a start uses."""
 

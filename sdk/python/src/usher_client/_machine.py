@@ -15,13 +15,14 @@ import hashlib
 import hmac
 import json
 import os
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from pathlib import Path
 from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional
 
 from . import _parts, _pasted
 from ._files import BROKEN, make_directory, read_private, replace_private
 from ._fingerprint import Fingerprint, Grade, chosen, hashed, machine_mark, of_hardware, pod_parts
+from ._frozen import frozen
 from ._hardware import Hardware, is_container
 from ._parts import Parts
 from ._store import StateName, default_directory
@@ -31,7 +32,7 @@ VERSION = 1
 MEASURED_CHARACTERS = 64
 
 
-@dataclass(frozen=True)
+@frozen
 class License:
     """What a fingerprint is looked for: a license key in its normal form, as it was typed, and what goes with it."""
 
@@ -65,7 +66,7 @@ class License:
         return StateName(self.key, hardware_id, self.scope, f"{self.instance}\n{number}")
 
 
-@dataclass(frozen=True)
+@frozen
 class Machine:
     """This machine: its fingerprint, and what to remember about it."""
 

@@ -13,10 +13,11 @@ the token is lost too, which ends the grace.
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Optional, Tuple
 
 from ._clock import Reading
+from ._frozen import frozen
 
 # Clocks are often corrected by small steps. Only a larger one counts as setting the clock back or ahead.
 SET_BACK_TOLERANCE_SECONDS = 120.0
@@ -24,7 +25,7 @@ SET_BACK_TOLERANCE_SECONDS = 120.0
 BOOT_TOLERANCE_SECONDS = 1.0
 
 
-@dataclass(frozen=True)
+@frozen
 class Jump:
     """A step of the wall clock that the boot clock did not make. A machine that was off makes such steps too."""
 
@@ -35,7 +36,7 @@ class Jump:
     is_forgiven: bool = False
 
 
-@dataclass(frozen=True)
+@frozen
 class Mark:
     """A time of the cluster's clock, and this machine's clocks at that moment."""
 

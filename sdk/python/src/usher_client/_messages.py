@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from datetime import date
 from enum import Enum
 from typing import Optional, Union
@@ -10,6 +10,7 @@ from typing import Optional, Union
 from ._allowance import Allowance
 from ._clock import Reading
 from ._errors import UsherError
+from ._frozen import frozen
 from ._mark import Mark
 from ._permit import Permit
 from ._state import StateChange
@@ -24,7 +25,7 @@ class Kind(Enum):
     WAIT = "wait"
 
 
-@dataclass(frozen=True)
+@frozen
 class Call:
     """One attempt at one server.
 
@@ -43,7 +44,7 @@ class Call:
     seconds: int = 0
 
 
-@dataclass(frozen=True)
+@frozen
 class Granted:
     """The server has granted the seat, and its answer was verified.
 
@@ -54,14 +55,14 @@ class Granted:
     leader: Optional[int] = None
 
 
-@dataclass(frozen=True)
+@frozen
 class Permitted:
     """The server has activated the machine. The protocol of sessions ends here."""
 
     permit: Permit
 
 
-@dataclass(frozen=True)
+@frozen
 class Queued:
     """The request has a place in the queue. Only the answer to an acquire has the `ticket`."""
 
@@ -71,19 +72,19 @@ class Queued:
     retry_after: Optional[float] = None
 
 
-@dataclass(frozen=True)
+@frozen
 class Done:
     """The server confirmed a release."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Denied:
     """The server has refused the request."""
 
     error: UsherError
 
 
-@dataclass(frozen=True)
+@frozen
 class Missed:
     """There was no valid answer. `maybe_sent` says whether the server may have executed the call.
 
@@ -98,7 +99,7 @@ class Missed:
 Outcome = Union[Granted, Queued, Done, Denied, Missed]
 
 
-@dataclass(frozen=True)
+@frozen
 class HeldLoan:
     """The verified token of a borrowed seat, and how much of it is used."""
 
@@ -118,7 +119,7 @@ class Deleted(Enum):
     REFUSED = "refused"
 
 
-@dataclass(frozen=True)
+@frozen
 class Kept:
     """The content of the state directory at the start."""
 
@@ -146,21 +147,21 @@ class Kept:
         return kept
 
 
-@dataclass(frozen=True)
+@frozen
 class Send:
     """Make this call and report its outcome."""
 
     call: Call
 
 
-@dataclass(frozen=True)
+@frozen
 class GiveBack:
     """Make this release once, and ignore its outcome."""
 
     call: Call
 
 
-@dataclass(frozen=True)
+@frozen
 class Save:
     """Write the state file."""
 
@@ -168,12 +169,12 @@ class Save:
     mark: Mark
 
 
-@dataclass(frozen=True)
+@frozen
 class Forget:
     """Delete the stored token, but not a kept one. Nothing is saved after this."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Discard:
     """Delete the stored token, because a server has refused a seat. The token of a later grant is saved again."""
 
@@ -181,38 +182,38 @@ class Discard:
     """Whether it also ends another process's token. A limit does not while that is valid: it may have the seat."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Keep:
     """Keep the stored token for an offline start. Its session has ended."""
 
 
-@dataclass(frozen=True)
+@frozen
 class CheckLoan:
     """Save the used time of this loan, and report whether the machine still has it and which loan ends last."""
 
     loan: HeldLoan
 
 
-@dataclass(frozen=True)
+@frozen
 class Announce:
     """Call the application's callbacks."""
 
     change: StateChange
 
 
-@dataclass(frozen=True)
+@frozen
 class Moved:
     """Tell the application its new position in the queue."""
 
     position: int
 
 
-@dataclass(frozen=True)
+@frozen
 class Started:
     """The acquire has succeeded."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Failed:
     """The acquire has failed; the protocol is idle again."""
 
@@ -230,7 +231,7 @@ class Ending(Enum):
     """The server has certainly not received it."""
 
 
-@dataclass(frozen=True)
+@frozen
 class Released:
     """The release has ended; the protocol is idle again."""
 

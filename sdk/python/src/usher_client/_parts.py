@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import hashlib
 import sys
-from dataclasses import dataclass
 from typing import Dict, List, Optional, Sequence, Tuple
 
+from ._frozen import frozen
 from ._hardware import PLACEHOLDER_BOARDS, PLACEHOLDER_DISKS, Hardware
 
 Ids = Tuple[Optional[str], Optional[str], Optional[str]]
@@ -25,7 +25,7 @@ _PLACEHOLDERS = (*PLACEHOLDER_DISKS, *PLACEHOLDER_BOARDS)
 ids_of_test: Optional[Ids] = None
 
 
-@dataclass(frozen=True)
+@frozen
 class Parts:
     """The hashes of a machine's parts; a missing one is empty."""
 

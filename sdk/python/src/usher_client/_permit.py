@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import os
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from datetime import date
 from typing import Any, Mapping, Optional, Tuple
 
@@ -13,6 +13,7 @@ from ._claims import EPOCH_SHIFT, PermitClaims
 from ._clock import Reading
 from ._dates import utc
 from ._errors import LicenseExpired, LicenseSuspended, PermitExpired, SignatureInvalid, UsherError
+from ._frozen import frozen
 from ._mark import Mark
 from ._problems import web_address
 
@@ -22,7 +23,7 @@ def new_nonce() -> str:
     return os.urandom(16).hex()
 
 
-@dataclass(frozen=True)
+@frozen
 class Issue:
     """Which cluster issued a permit, and when. It orders the permits of a license."""
 
@@ -40,7 +41,7 @@ class Issue:
         return self.iss != other.iss or is_later or self.seq >> EPOCH_SHIFT > other.seq >> EPOCH_SHIFT
 
 
-@dataclass(frozen=True)
+@frozen
 class Permit:
     """A verified permit. `display` and `renewal_url` are not signed."""
 
@@ -112,7 +113,7 @@ class Permit:
         )
 
 
-@dataclass(frozen=True)
+@frozen
 class HeldPermit:
     """The content of a permit's file; sdk/spec/permits.md explains each member."""
 

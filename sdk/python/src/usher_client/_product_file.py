@@ -5,12 +5,13 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-from dataclasses import dataclass, field
+from dataclasses import field
 from pathlib import Path
 from typing import Any, Dict, Iterator, Mapping, Optional
 
 from . import _pasted
 from ._errors import ConfigurationError, UsherError
+from ._frozen import frozen
 from ._log import log
 from ._permit_files import stored_permits
 from ._root_file import Root, read_roots
@@ -23,7 +24,7 @@ _LINE_FORM = "write one setting as USHER_NAME=value, and each comment on a separ
 _MAKE_IT = "Pass the text that `usher product file CODE` prints."
 
 
-@dataclass(frozen=True)
+@frozen
 class Scope:
     """The variables and the fixed settings of an application."""
 

@@ -12,7 +12,7 @@ import ipaddress
 import re
 import socket
 import sys
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import partial
 from pathlib import Path
 from typing import Callable, Dict, List, Optional, Tuple
@@ -21,6 +21,7 @@ from urllib.parse import unquote, urlsplit
 from . import _pasted
 from ._address import Server, wire_name
 from ._errors import ConfigurationError, ConnectionFailed
+from ._frozen import frozen
 from ._network import http, is_forked, urllib
 
 _SCHEME = re.compile(r"<?(?:https?\s*:\s*[/\\]+|[a-z][a-z0-9]*://)", re.IGNORECASE)
@@ -34,7 +35,7 @@ _MACOS_SETTINGS = Path("/Library/Preferences/SystemConfiguration/preferences.pli
 _system_proxies: List[Tuple[Dict[str, str], Callable[[str], bool]]] = []
 
 
-@dataclass(frozen=True)
+@frozen
 class Proxy:
     """An HTTP proxy. `credentials` are a user name, a colon and a password."""
 

@@ -9,7 +9,6 @@ import re
 import socket
 import sys
 import unicodedata
-from dataclasses import dataclass
 from datetime import date, datetime
 from pathlib import Path
 from typing import Any, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple, Union
@@ -23,6 +22,7 @@ from ._arguments import check_arguments
 from ._clock import Reading, SystemClock
 from ._errors import ConfigurationError, FingerprintNotAllowed, KeyRequired, UpdatesEnded, UsherError
 from ._fingerprint import Fingerprint
+from ._frozen import frozen
 from ._keys import Choice, KeptKey, Keys
 from ._loan_files import product_prefix
 from ._log import log
@@ -58,7 +58,7 @@ Urls = Union[str, Sequence[str]]
 Day = Union[str, date]
 
 
-@dataclass(frozen=True)
+@frozen
 class Settings:
     """Everything that a seat needs to know."""
 

@@ -10,6 +10,7 @@ from ._allowance import LENIENT, Allowance
 from ._claims import PermitClaims, SessionClaims
 from ._clock import Reading
 from ._errors import UsherError
+from ._frozen import frozen
 from ._mark import Mark
 from ._permit import Permit
 
@@ -57,7 +58,7 @@ class StateChange:
     reason: Optional[UsherError] = None
 
 
-@dataclass(frozen=True)
+@frozen
 class Standing:
     """Everything that determines the state: an immutable value, which any thread may read."""
 

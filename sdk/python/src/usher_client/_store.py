@@ -26,7 +26,6 @@ import json
 import os
 import sys
 import threading
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Dict, Iterator, Mapping, Optional, Sequence, Set
 
@@ -44,6 +43,7 @@ from ._files import (
     rename,
     replace_private,
 )
+from ._frozen import frozen
 from ._log import log
 from ._mark import Mark
 from ._messages import Deleted
@@ -52,7 +52,7 @@ from ._variables import STATE_VARIABLES, find
 VERSION = 1
 
 
-@dataclass(frozen=True)
+@frozen
 class Record:
     """The content of the file."""
 

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import Iterator, Mapping, Optional, Sequence, Tuple
 
 from . import _pasted
+from ._frozen import frozen
 
 KEY_VARIABLES = ("USHER_LICENSE_KEY", "CODITECT_LICENSE_KEY")
 URL_VARIABLES = ("USHER_URL", "CODITECT_LICENSE_API_URL")
@@ -37,7 +38,7 @@ _OTHERS = frozenset({"USHER_CLIENT_SECRET", "USHER_SESSION_TOKEN", "USHER_TOKEN"
 _SIMILARITY = 0.85
 
 
-@dataclass(frozen=True)
+@frozen
 class Given:
     """A text that was set, and the name of the argument or variable that it came from, for messages."""
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Callable, List, Optional
 
 from .._backoff import CEILING_SECONDS, Chance, pause
 from .._clock import Reading
 from .._errors import UsherError
+from .._frozen import frozen
 from .._messages import (
     Action,
     Announce,
@@ -43,7 +44,7 @@ GIVE_BACK_SECONDS = 2.0
 PASS_OVER_SECONDS = 3.0
 
 
-@dataclass(frozen=True)
+@frozen
 class Pace:
     """How many servers there are and how patient the client is; seconds."""
 
