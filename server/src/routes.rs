@@ -1,5 +1,7 @@
 //! Joins the routes of all subjects, each with its state, to one router and one OpenAPI document.
 
+use std::sync::LazyLock;
+
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::State;
@@ -16,6 +18,9 @@ use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{cluster, fallback, openapi};
+
+/// Written at its first use, because most nodes are never asked for it.
+static DOCUMENT: LazyLock<Bytes> = LazyLock::new(|| document().into());
 
 /// The state of every subject of the API.
 pub struct Subjects {
@@ -44,12 +49,11 @@ impl Subjects {
 
     /// The API with its OpenAPI document, and the console.
     pub fn router(&self) -> Router {
-        let Joined { router, document, .. } = Joined::all(Some(self));
-        let document = Bytes::from(openapi::to_json(&openapi::complete(document)));
-        let served = get(move |State(api): State<Api>| async move {
+        let router = Joined::all(Some(self)).router;
+        let served = get(|State(api): State<Api>| async move {
             (
                 [(CONTENT_TYPE, "application/json")],
-                openapi::below(&api.base_path(), document),
+                openapi::below(&api.base_path(), DOCUMENT.clone()),
             )
         });
         let router = router
@@ -72,7 +76,7 @@ pub fn document() -> String {
     openapi::to_json(&openapi::complete(Joined::all(None).document))
 }
 
-/// The documented routes. Without the states of the subjects, only the document is filled.
+/// The documented routes. With the states of the subjects the router is filled, and without them the document.
 struct Joined<'a> {
     subjects: Option<&'a Subjects>,
     router: Router<Api>,
@@ -111,9 +115,9 @@ impl<'a> Joined<'a> {
 
     fn with<S: Clone + Send + Sync + 'static>(mut self, more: OpenApiRouter<S>, state: fn(&Subjects) -> &S) -> Self {
         let (router, document) = OpenApiRouter::default().nest(BASE, more).split_for_parts();
-        self.document.merge(document);
-        if let Some(subjects) = self.subjects {
-            self.router = self.router.merge(router.with_state(state(subjects).clone()));
+        match self.subjects {
+            Some(subjects) => self.router = self.router.merge(router.with_state(state(subjects).clone())),
+            None => self.document.merge(document),
         }
         self
     }
