@@ -427,7 +427,9 @@ pub(crate) fn on_loopback(peer_listen: String) -> ServerConfig {
 }
 
 pub(crate) fn client() -> Client {
-    Client::builder().no_proxy().timeout(SOON).build().unwrap()
+    // Otherwise each client reads the system's certificates.
+    let builder = Client::builder().tls_certs_only([]);
+    builder.no_proxy().timeout(SOON).build().unwrap()
 }
 
 /// An address of this machine without a listener, which no other test gets.
