@@ -4,7 +4,7 @@
 //! are full in the first case. In the second, a full chunk gives entries to a neighbour before it is split.
 
 use std::ops::{Bound, RangeBounds};
-use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::AtomicU32;
 use std::sync::atomic::Ordering::Relaxed;
 
 /// A chunk with this many entries must give some away.
@@ -21,16 +21,26 @@ const STEP_BITS: u32 = 3;
 pub(crate) struct Packed<K, V = ()> {
     /// None is empty.
     chunks: Vec<Chunk<K, V>>,
-    len: usize,
+    /// It shares a word with the last place, because a ledger has many maps and is moved as a whole.
+    len: u32,
     last_place: LastPlace,
 }
 
 /// Where the last search ended. A command looks up the same key several times, so each search tries this place first.
 /// It may be outdated, and no result depends on it.
 #[derive(Debug, Default)]
-struct LastPlace {
-    chunk: AtomicUsize,
-    position: AtomicUsize,
+struct LastPlace(AtomicU32);
+
+impl LastPlace {
+    fn get(&self) -> (usize, usize) {
+        let place = self.0.load(Relaxed) as usize;
+        (place / FULL, place % FULL)
+    }
+
+    fn set(&self, chunk: usize, position: usize) {
+        let place = u32::try_from(chunk * FULL + position).unwrap_or(0);
+        self.0.store(place, Relaxed);
+    }
 }
 
 #[derive(Debug)]
@@ -52,7 +62,7 @@ impl<K, V> Default for Packed<K, V> {
 
 impl<K: Copy + Ord, V> Packed<K, V> {
     pub(crate) const fn len(&self) -> usize {
-        self.len
+        self.len as usize
     }
 
     #[inline]
@@ -73,7 +83,7 @@ impl<K: Copy + Ord, V> Packed<K, V> {
     pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = &(K, V)> {
         let mut entries = self.chunks.iter().flat_map(|chunk| &chunk.entries);
         // With a known length, a large index is built without growing its memory step by step.
-        (0..self.len).map(move |_| entries.next().expect("the entries are counted"))
+        (0..self.len()).map(move |_| entries.next().expect("the entries are counted"))
     }
 
     pub(crate) fn range<R: RangeBounds<K>>(
@@ -139,8 +149,7 @@ impl<K: Copy + Ord, V> Packed<K, V> {
     fn place(&self, is_before: impl Fn(&K) -> bool) -> (usize, usize) {
         let starts_before = |chunk: &Chunk<K, V>| is_before(&chunk.first);
         let is_before = |(key, _): &(K, V)| is_before(key);
-        let last = &self.last_place;
-        let (mut chunk, mut position) = (last.chunk.load(Relaxed), last.position.load(Relaxed));
+        let (mut chunk, mut position) = self.last_place.get();
         if !ends_at(&self.chunks, chunk + 1, starts_before) {
             let Some(found) = count_first(&self.chunks, starts_before).checked_sub(1) else {
                 return (0, 0);
@@ -150,8 +159,7 @@ impl<K: Copy + Ord, V> Packed<K, V> {
             return (chunk, position);
         }
         position = count_from_end(&self.chunks[chunk].entries, is_before);
-        last.chunk.store(chunk, Relaxed);
-        last.position.store(position, Relaxed);
+        self.last_place.set(chunk, position);
         (chunk, position)
     }
 
@@ -235,7 +243,8 @@ impl<K: Copy + Ord, V> FromIterator<(K, V)> for Packed<K, V> {
         let mut all: Vec<_> = entries.into_iter().collect();
         all.sort_unstable_by_key(|(key, _)| *key);
         all.dedup_by_key(|(key, _)| *key);
-        let (len, mut rest, mut chunks) = (all.len(), all.into_iter(), Vec::new());
+        let len = u32::try_from(all.len()).expect("the memory of a node holds fewer rows");
+        let (mut rest, mut chunks) = (all.into_iter(), Vec::new());
         while let Some(&(first, _)) = rest.as_slice().first() {
             let mut entries = Vec::with_capacity(FULL);
             entries.extend(rest.by_ref().take(ROOMY));
@@ -339,10 +348,9 @@ mod tests {
     #[test]
     fn no_result_depends_on_the_last_place() {
         let set: Packed<u32> = (1..=300).map(|key| (key * 2, ())).collect();
-        for (chunk, position) in (0..5).flat_map(|chunk| (0..=FULL).map(move |position| (chunk, position))) {
+        for (chunk, position) in (0..5).flat_map(|chunk| (0..FULL).map(move |position| (chunk, position))) {
             for key in 0..604 {
-                set.last_place.chunk.store(chunk, Relaxed);
-                set.last_place.position.store(position, Relaxed);
+                set.last_place.set(chunk, position);
                 let is_stored = key % 2 == 0 && (2..=600).contains(&key);
                 assert_eq!(set.get(key).is_some(), is_stored, "{key} after {chunk}, {position}");
             }
