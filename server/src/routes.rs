@@ -6,8 +6,10 @@ use axum::Router;
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::header::CONTENT_TYPE;
+use axum::response::IntoResponse;
 use axum::routing::{any, get};
 use usher_api::http::base_path;
+use usher_api::http::problem::ApiError;
 use usher_api::{Api, ApiConfig, BASE, around};
 use usher_billing::api::state::BillingApi;
 use usher_people::state::PeopleApi;
@@ -18,9 +20,6 @@ use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
 use crate::{cluster, fallback, openapi};
-
-/// Written at its first use, because most nodes are never asked for it.
-static DOCUMENT: LazyLock<Bytes> = LazyLock::new(|| document().into());
 
 /// The state of every subject of the API.
 pub struct Subjects {
@@ -49,15 +48,9 @@ impl Subjects {
 
     /// The API with its OpenAPI document, and the console.
     pub fn router(&self) -> Router {
-        let router = Joined::all(Some(self)).router;
-        let served = get(|State(api): State<Api>| async move {
-            (
-                [(CONTENT_TYPE, "application/json")],
-                openapi::below(&api.base_path(), DOCUMENT.clone()),
-            )
-        });
-        let router = router
-            .route(&format!("{BASE}/openapi.json"), served)
+        let router = Joined::all(Some(self))
+            .router
+            .route(&format!("{BASE}/openapi.json"), get(serve_document))
             .route("/", any(fallback::console))
             .route("/assets/{*path}", any(fallback::console))
             .fallback(fallback::console)
@@ -74,6 +67,14 @@ impl Subjects {
 /// The complete OpenAPI document, as checked in and served.
 pub fn document() -> String {
     openapi::to_json(&openapi::complete(Joined::all(None).document))
+}
+
+/// Writes the document at its first use, because most nodes are never asked for it.
+async fn serve_document(State(api): State<Api>) -> Result<impl IntoResponse, ApiError> {
+    static DOCUMENT: LazyLock<Bytes> = LazyLock::new(|| document().into());
+    let written = tokio::task::spawn_blocking(|| DOCUMENT.clone()).await;
+    let body = openapi::below(&api.base_path(), written.map_err(ApiError::internal)?);
+    Ok(([(CONTENT_TYPE, "application/json")], body))
 }
 
 /// The documented routes. With the states of the subjects the router is filled, and without them the document.
