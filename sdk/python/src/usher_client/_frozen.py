@@ -1,7 +1,8 @@
 """Frozen dataclasses that are quick to define.
 
 `dataclass(frozen=True)` compiles six methods for each class at every start of the application. These classes compile
-only `__init__`, and share the others. Public classes use `dataclass` itself, so that applications can extend them.
+only `__init__`, and share the others, which makes a comparison take some microseconds. Public classes use `dataclass`
+itself, so that applications can extend them.
 """
 
 from __future__ import annotations
@@ -22,9 +23,9 @@ else:
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
 def frozen(cls: Type[T]) -> Type[T]:
-    """Like `dataclass(frozen=True)`. Methods that the class defines itself stay."""
+    """Make a frozen dataclass that hashes the fields that it compares. Methods that the class defines itself stay."""
     for name, method in _SHARED.items():
-        if name not in vars(cls):
+        if vars(cls).get(name) is None:
             setattr(cls, name, method)
     return dataclass(eq=False, repr=False)(cls)
 
