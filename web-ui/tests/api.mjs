@@ -3,6 +3,22 @@ import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
+import { PATIENCE_MS } from './page.mjs';
+
+/** Repeats a call while the node is unavailable, as clients do. On a busy machine, a cluster can lose its leader. */
+export async function finalAnswer(method, url, body, headers = {}) {
+  const request = {
+    method,
+    headers: { ...headers, 'idempotency-key': randomUUID(), ...(body && { 'content-type': 'application/json' }) },
+    body: body && JSON.stringify(body),
+  };
+  for (const deadline = Date.now() + PATIENCE_MS; ; await setTimeout(250)) {
+    const answer = await fetch(url, request);
+    if (![503, 504].includes(answer.status) || Date.now() > deadline) return answer;
+    console.warn(`${method} ${url} is repeated: ${await answer.text()}`);
+  }
+}
 
 export class Api {
   sessions = [];
@@ -14,10 +30,8 @@ export class Api {
 
   /** A call that must succeed, or fail with the code `refusal`. */
   async call(method, path, body, refusal) {
-    const answer = await fetch(`${this.url}/api/v1${path}`, {
-      method,
-      headers: { authorization: `Bearer ${this.token}`, ...(body && { 'content-type': 'application/json' }) },
-      body: body && JSON.stringify(body),
+    const answer = await finalAnswer(method, `${this.url}/api/v1${path}`, body, {
+      authorization: `Bearer ${this.token}`,
     });
     const said = answer.status === 204 ? null : await answer.json();
     if (!answer.ok && said.code !== refusal) throw new Error(`${method} ${path}: ${JSON.stringify(said)}`);
@@ -29,7 +43,7 @@ export class Api {
     const said = await this.call(
       'POST',
       '/licenses/acquire',
-      { license_key, hardware_id: `machine-${hostname}-${randomUUID().slice(0, 4)}`, client },
+      { license_key, hardware_id: `machine-${hostname}-${randomUUID().slice(0, 4)}`, request_id: randomUUID(), client },
       refusal,
     );
     if (said.session_id) this.sessions.push(said.session_id);

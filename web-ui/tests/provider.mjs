@@ -1,13 +1,15 @@
 // A certified OpenID provider. Browsers treat `localhost` and `127.0.0.1` as different sites.
-import { createHash, generateKeyPairSync, randomBytes, randomUUID } from 'node:crypto';
+import { createHash, generateKeyPair, randomBytes, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { promisify } from 'node:util';
 import { Provider } from 'oidc-provider';
 
 const base64url = (bytes) => Buffer.from(bytes).toString('base64url');
 
-function signingKey() {
-  const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+/** This can take seconds, in which the provider must go on answering. */
+async function signingKey() {
+  const { privateKey } = await promisify(generateKeyPair)('rsa', { modulusLength: 2048 });
   return { ...privateKey.export({ format: 'jwk' }), kid: randomUUID(), use: 'sig', alg: 'RS256' };
 }
 
@@ -20,7 +22,7 @@ export class IdentityProvider {
     provider.server.listen(0, 'localhost');
     await once(provider.server, 'listening');
     provider.issuer = `http://localhost:${provider.server.address().port}`;
-    provider.changeKeys();
+    await provider.changeKeys();
     return provider;
   }
 
@@ -30,7 +32,7 @@ export class IdentityProvider {
   }
 
   /** Replaces the signing key. */
-  changeKeys() {
+  async changeKeys() {
     const client = (client_id, redirect_uris) => ({
       client_id,
       client_secret: `secret-of-${client_id}`,
@@ -38,7 +40,7 @@ export class IdentityProvider {
     });
     const provider = new Provider(this.issuer, {
       clients: [client('usher', this.redirects), client('studio', [`${this.issuer}/nowhere`])],
-      jwks: { keys: [signingKey()] },
+      jwks: { keys: [await signingKey()] },
       cookies: { keys: [randomUUID()] },
       claims: { openid: ['sub'], email: ['email', 'email_verified'], profile: ['name'] },
       conformIdTokenClaims: false,

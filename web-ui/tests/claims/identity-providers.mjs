@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { finalAnswer } from '../api.mjs';
 import { test } from '../fixtures.mjs';
 import { clean, signIn } from '../page.mjs';
 import { logIn, startKnown, startProvider } from '../provider.mjs';
@@ -105,11 +106,8 @@ test('seats_by_user_survive_a_key_change_of_the_provider', async ({ cluster, aft
   const terms = { seats: 1, holder: 'user', sessions_per_holder_max: 1000 };
   const { license_key } = await cluster.sell({ product: 'Named', plan: 'By user', customer: 'Named users', ...terms });
   const acquire = async ({ api }, jwt_token) => {
-    const answer = await fetch(`${api}/api/v1/licenses/acquire`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ license_key, hardware_id: `machine-${randomUUID()}`, jwt_token }),
-    });
+    const body = { license_key, hardware_id: `machine-${randomUUID()}`, request_id: randomUUID(), jwt_token };
+    const answer = await finalAnswer('POST', `${api}/api/v1/licenses/acquire`, body);
     const said = await answer.json();
     return said.code ?? said.seats.in_use;
   };
@@ -118,7 +116,7 @@ test('seats_by_user_survive_a_key_change_of_the_provider', async ({ cluster, aft
   assert.deepEqual(await onEach(first), [1, 1, 1], 'one seat for one user on three machines');
   assert.equal(await acquire(cluster.nodes[0]), 'USER_REQUIRED');
   assert.equal(await acquire(cluster.nodes[0], await provider.idToken('dora')), 'SEAT_LIMIT_REACHED');
-  provider.changeKeys();
+  await provider.changeKeys();
   const second = await provider.idToken('cleo');
   // The server looks for an unknown key at most every ten seconds.
   const deadline = Date.now() + 30_000;
