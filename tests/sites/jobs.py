@@ -5,14 +5,14 @@ python jobs.py KEY URL...
 
 from __future__ import annotations
 
+import http.client
 import itertools
 import json
 import os
 import ssl
 import sys
+import threading
 import time
-import urllib.error
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from random import Random
@@ -25,18 +25,28 @@ numbers = itertools.count()
 ran: list[dict[str, Any]] = []
 
 
+class Connections(threading.local):
+    """A thread keeps its connections: a handshake for each call would take more processor time than the servers do."""
+
+    def __init__(self) -> None:
+        self.all = [http.client.HTTPSConnection(url.removeprefix("https://"), context=TLS, timeout=30) for url in URLS]
+
+
+connections = Connections()
+
+
 def call(name: str, body: dict[str, Any], headers: dict[str, str]) -> Any:
     """Repeats a call at the next node until it has an answer."""
-    for url in itertools.islice(itertools.cycle(URLS), 3_000):
-        sent = {"Content-Type": "application/json", "Usher-Protocol": "2", **headers}
-        request = urllib.request.Request(f"{url}/api/v1/licenses/{name}", json.dumps(body).encode(), sent)
+    sent = {"Content-Type": "application/json", "Usher-Protocol": "2", **headers}
+    for connection in itertools.islice(itertools.cycle(connections.all), 3_000):
         try:
-            return json.load(urllib.request.urlopen(request, context=TLS, timeout=30))
-        except urllib.error.HTTPError as error:
-            if error.code < 500 and error.code != 429:
-                return json.load(error)
-        except (OSError, ValueError):
-            pass
+            connection.request("POST", f"/api/v1/licenses/{name}", json.dumps(body).encode(), sent)
+            response = connection.getresponse()
+            answer = json.load(response)
+            if response.status < 500 and response.status != 429:
+                return answer
+        except (OSError, ValueError, http.client.HTTPException):
+            connection.close()
         time.sleep(0.05)
     raise TimeoutError(name)
 
