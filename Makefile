@@ -8,9 +8,8 @@ SHELL := /bin/bash
 
 include scripts/release.mk
 
-# CI builds outside the clone, so that later runs reuse the dependencies. It builds each commit only once.
+# CI builds each commit only once.
 ifdef CI
-export CARGO_TARGET_DIR ?= $(HOME)/.cache/usher/target
 export CARGO_INCREMENTAL := 0
 export CARGO_PROFILE_DEV_DEBUG := false
 export CARGO_PROFILE_DEV_CODEGEN_UNITS := 1
@@ -151,7 +150,7 @@ test-tools: $(SCHEMA_VENV)/.installed $(CODITECT_VENV)/.installed chromium chaos
 build-tests:
 	$(DEBUG_BUILD) --bins --tests --quiet
 
-# Every new clone builds our own crates again, and in CI the old builds would fill the disk.
+# Deletes the builds of our own crates. In CI, the old ones would fill the disk.
 outdated:
 	cargo clean --quiet --workspace
 

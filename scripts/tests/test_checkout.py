@@ -1,0 +1,93 @@
+"""The folder that CI keeps has exactly the commit, and unchanged files keep their times."""
+
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+
+SCRIPT = Path(__file__).parents[2] / ".ci/checkout.sh"
+MAKEFILE = "outdated:\n\t@echo cleaned\n"
+LONG_AGO = 1_000_000_000
+
+
+def git(*words):
+    settings = ["-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
+    subprocess.run(["git", *settings, *words], check=True, capture_output=True)
+
+
+def write(folder, files):
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        if text is None:
+            (folder / name).unlink()
+        else:
+            (folder / name).write_text(text)
+
+
+def commit(files):
+    write(Path.cwd(), files)
+    git("add", "--all")
+    git("commit", "--message", "change")
+
+
+def check_out(kept):
+    return subprocess.run([SCRIPT, kept], check=True, capture_output=True, text=True).stdout
+
+
+@pytest.fixture
+def kept(tmp_path, monkeypatch):
+    git("init", tmp_path / "clone")
+    monkeypatch.chdir(tmp_path / "clone")
+    commit({"Makefile": MAKEFILE, ".gitignore": "dist\n.venv\n", "same.rs": "same", "other.rs": "first"})
+    kept = tmp_path / "kept"
+    check_out(kept)
+    write(kept, {"web-ui/dist/stamp": ""})
+    for source in kept.glob("*.rs"):
+        os.utime(source, (LONG_AGO, LONG_AGO))
+    git("-C", kept, "update-index", "--refresh")
+    return kept
+
+
+def test_only_changed_files_get_a_new_time(kept):
+    commit({"other.rs": "second"})
+    assert "cleaned" not in check_out(kept)
+    assert (kept / "other.rs").read_text() == "second"
+    assert (kept / "other.rs").stat().st_mtime > (kept / "same.rs").stat().st_mtime == LONG_AGO
+    assert (kept / "web-ui/dist/stamp").exists()
+
+
+def test_what_a_run_left_and_what_is_not_committed_is_not_tested(kept):
+    write(kept, {"other.rs": "changed by a test", "left.rs": "", ".venv/installed": ""})
+    write(Path.cwd(), {"other.rs": "not committed", "forgotten.rs": ""})
+    check_out(kept)
+    assert (kept / "other.rs").read_text() == "first"
+    assert not {"left.rs", ".venv", "forgotten.rs"} & {path.name for path in kept.iterdir()}
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"other.rs": None},
+        {"other.rs": None, "renamed.rs": "first"},
+        {"Makefile": MAKEFILE + "\n"},
+        {"sdk/c.mk": ""},
+        {"sdk/Cargo.lock": ""},
+    ],
+)
+def test_a_change_that_make_would_not_notice_builds_everything_again(kept, change):
+    commit(change)
+    assert "cleaned" in check_out(kept)
+    assert (kept / "same.rs").stat().st_mtime > LONG_AGO
+    assert not (kept / "web-ui/dist").exists()
+
+
+def test_a_commit_that_this_clone_does_not_have_is_replaced(kept):
+    git("-C", kept, "commit", "--allow-empty", "--message", "from another clone")
+    assert "cleaned" in check_out(kept)
+
+
+def test_another_folder_is_not_overwritten(kept):
+    with pytest.raises(subprocess.CalledProcessError) as refused:
+        check_out(kept.parent / "clone")
+    assert "is not a checkout of CI" in refused.value.stderr
