@@ -229,7 +229,7 @@ $(CONSOLE): $(filter-out web-ui/crate/% web-ui/tests/% web-ui/test-results/% web
 	$(WEB) npm run --silent build
 
 web-docs: web-ui/dist/docs-stamp ## Build the console, and render changed docs for /docs
-web-ui/dist/docs-stamp: $(CONSOLE) $(call files_in,docs) $(wildcard *.md sdk/*/README.md)
+web-ui/dist/docs-stamp: $(CONSOLE) $(call files_in,docs) ARCHITECTURE.md CHANGELOG.md $(wildcard sdk/*/README.md)
 	$(WEB) node manual/build.mjs
 
 browser: chromium console build $(KIT) ## Test the console in a browser with real nodes: CLAIM=pattern SHUFFLE=seed
@@ -241,7 +241,7 @@ bench-console: chromium $(CONSOLE) build ## Measure the console's first load, an
 pictures: chromium $(CONSOLE) build ## Take screenshots of every console page, in target/pictures
 	$(BROWSER) node tests/screenshots.mjs $(TARGET)/pictures
 
-web-ui/node_modules/.installed: web-ui/package-lock.json | node
+web-ui/node_modules/.installed: web-ui/package.json web-ui/package-lock.json web-ui/.npmrc | node
 	$(WEB) npm ci --ignore-scripts --no-audit --no-fund
 	@touch $@
 

@@ -6,26 +6,36 @@
 set -euo pipefail
 kept=${1:?usage: checkout.sh FOLDER}
 commit=$(git rev-parse HEAD)
+# It marks the folder as ours, and has the versions of the compilers that built there.
+marker=$kept.compilers
+compilers=$(for compiler in rustc cc javac node; do "$compiler" --version 2> /dev/null || true; done)
 
-# make notices neither a deleted source nor a changed recipe, and cargo never deletes the builds of former dependencies.
-can_be_updated() {
+# make does not notice a deleted source, a changed recipe or a new compiler, and cargo never deletes an outdated build.
+builds_are_usable() {
     local before
-    before=$(git --git-dir "$kept/.git" rev-parse HEAD) &&
+    [ "$(cat "$marker")" = "$compilers" ] &&
+        before=$(git --git-dir "$kept/.git" rev-parse HEAD) &&
         git diff --quiet --no-renames --diff-filter=D "$before" "$commit" &&
-        git diff --quiet "$before" "$commit" -- Makefile '*.mk' '*Cargo.toml' '*Cargo.lock' rust-toolchain.toml
+        git diff --quiet "$before" "$commit" -- Makefile '*.mk' '*Cargo.toml' '*Cargo.lock'
 }
 
-if [ -e "$kept" ] && [ ! -e "$kept/.git/kept-by-ci" ]; then
+# Without the refresh, git would write all files again after the folder was restored from a copy.
+update() {
+    git -C "$kept" fetch --quiet --update-shallow "$PWD" HEAD &&
+        git -C "$kept" update-index -q --refresh &&
+        git -C "$kept" checkout --quiet --force --detach "$commit" &&
+        git -C "$kept" clean --quiet -dffx --exclude /web-ui/dist --exclude /web-ui/node_modules
+}
+
+if [ -e "$kept" ] && [ ! -e "$marker" ]; then
     echo "$kept is not a checkout of CI, and would be overwritten. Move it away." >&2
     exit 1
 fi
-if ! can_be_updated 2> /dev/null; then
-    make --no-print-directory outdated
+if ! { builds_are_usable && update; } 2> /dev/null; then
     rm -rf "$kept"
+    make --no-print-directory outdated
+    echo "$compilers" > "$marker"
     git init --quiet --initial-branch main "$kept"
-    touch "$kept/.git/kept-by-ci"
+    update
 fi
-git -C "$kept" fetch --quiet --update-shallow "$PWD" HEAD
-git -C "$kept" checkout --quiet --force --detach "$commit"
-git -C "$kept" clean --quiet -dffx --exclude /web-ui/dist --exclude /web-ui/node_modules
 echo "Testing commit $commit in $kept"

@@ -45,7 +45,6 @@ def kept(tmp_path, monkeypatch):
     write(kept, {"web-ui/dist/stamp": ""})
     for source in kept.glob("*.rs"):
         os.utime(source, (LONG_AGO, LONG_AGO))
-    git("-C", kept, "update-index", "--refresh")
     return kept
 
 
@@ -84,6 +83,20 @@ def test_a_change_that_make_would_not_notice_builds_everything_again(kept, chang
 
 def test_a_commit_that_this_clone_does_not_have_is_replaced(kept):
     git("-C", kept, "commit", "--allow-empty", "--message", "from another clone")
+    assert "cleaned" in check_out(kept)
+
+
+def test_a_run_that_was_killed_does_not_stop_the_next(kept):
+    write(kept, {".git/index.lock": ""})
+    commit({"other.rs": "second"})
+    check_out(kept)
+    assert (kept / "other.rs").read_text() == "second"
+
+
+def test_a_new_compiler_builds_everything_again(kept, tmp_path, monkeypatch):
+    write(tmp_path, {"bin/cc": "#!/bin/sh\necho 99\n"})
+    (tmp_path / "bin/cc").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
     assert "cleaned" in check_out(kept)
 
 

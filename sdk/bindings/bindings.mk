@@ -78,17 +78,17 @@ node-build: node-tools $(THIS_LIBRARY)
 	+@$(call make_once,$(BINDINGS)/node)
 
 # A binding is packed again when the library or one of its files is newer. Its tests are then built against the package.
-$(BINDINGS)/dotnet/.built: $(THIS_LIBRARY) $(call files_in,sdk/dotnet) sdk/bindings/pack.sh
+$(BINDINGS)/dotnet/.built: $(THIS_LIBRARY) $(call files_in,sdk/dotnet) sdk/bindings/pack.sh LICENSE
 	sdk/bindings/pack.sh dotnet $(BINDINGS)/libraries $(PACKED)
 	sdk/dotnet/build-tests.sh $(PACKED) $(@D)
 	@touch $@
 
-$(BINDINGS)/java/.built: $(THIS_LIBRARY) $(call files_in,sdk/java) sdk/bindings/pack.sh
+$(BINDINGS)/java/.built: $(THIS_LIBRARY) $(call files_in,sdk/java) sdk/bindings/pack.sh LICENSE
 	sdk/bindings/pack.sh java $(BINDINGS)/libraries $(PACKED)
 	sdk/java/build-tests.sh $(PACKED)/usher-client-$(SDK_VERSION).jar $(JUNIT) $(@D)
 	@touch $@
 
-$(BINDINGS)/node/.built: $(THIS_LIBRARY) $(call files_in,sdk/node) sdk/bindings/pack.sh
+$(BINDINGS)/node/.built: $(THIS_LIBRARY) $(call files_in,sdk/node) sdk/bindings/pack.sh LICENSE
 	$(WITH_NODE) sdk/bindings/pack.sh node $(BINDINGS)/libraries $(PACKED)
 	sdk/node/build-tests.sh $(PACKED)/usher-client-$(SDK_VERSION).tgz $(@D)
 	@touch $@
