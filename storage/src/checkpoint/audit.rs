@@ -8,7 +8,7 @@ use redb::{ReadableTable, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
 use super::audit_leaves::TABLE;
-use super::pruned_hashes::{self, Gone, Stored};
+use super::pruned_hashes::{self, Gone, Stored, wrap_leaf};
 use super::view::{FILE, MARKS, View};
 use super::{audit_index, runs};
 use crate::codec::{self, Kind};
@@ -98,8 +98,7 @@ pub(super) fn insert<'a>(
     table: &mut redb::Table<'_, u64, &'static [u8]>,
     records: impl ExactSizeIterator<Item = &'a AuditRecord>,
 ) -> Result<(), Error> {
-    let wrap = |record: &AuditRecord| codec::wrap(Kind::AuditLeaf, &record.index.to_be_bytes(), &record.leaf);
-    runs::insert(table, records.map(|record| (record.index, wrap(record))))
+    runs::insert(table, records.map(|record| (record.index, wrap_leaf(record))))
 }
 
 /// Checks that a record that was written before exists, or was deleted since.

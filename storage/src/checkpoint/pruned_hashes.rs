@@ -60,6 +60,11 @@ impl Gone {
     }
 }
 
+/// Puts a record into its envelope.
+pub(super) fn wrap_leaf(record: &AuditRecord) -> Vec<u8> {
+    codec::wrap(Kind::AuditLeaf, &record.index.to_be_bytes(), &record.leaf)
+}
+
 /// The value at an index of the audit log.
 #[derive(Debug)]
 pub(super) enum Stored {
@@ -83,7 +88,7 @@ impl Stored {
     /// The value in its envelope.
     pub(super) fn wrap(&self) -> Vec<u8> {
         match self {
-            Self::Leaf(record) => codec::wrap(Kind::AuditLeaf, &record.index.to_be_bytes(), &record.leaf),
+            Self::Leaf(record) => wrap_leaf(record),
             Self::Gone(gone) => gone.wrap(),
         }
     }

@@ -38,9 +38,25 @@ mod tests {
     use std::collections::BTreeMap;
 
     use redb::backends::InMemoryBackend;
-    use redb::{Database, ReadableTable, TableDefinition};
+    use redb::{Database, ReadableTable, ReadableTableMetadata, TableDefinition};
 
     use super::*;
+
+    #[test]
+    fn a_run_before_a_stored_key_takes_fewer_pages_than_single_inserts() {
+        let pages = |run: usize| {
+            let db = Database::builder().create_with_backend(InMemoryBackend::new()).unwrap();
+            let tx = db.begin_write().unwrap();
+            let mut table = tx.open_table(TableDefinition::<u64, &[u8]>::new("runs")).unwrap();
+            table.insert(u64::MAX, &[][..]).unwrap();
+            for keys in Vec::from_iter(0..2_000).chunks(run) {
+                insert(&mut table, keys.iter().map(|key| (*key, [0; 100]))).unwrap();
+            }
+            table.stats().unwrap().leaf_pages()
+        };
+        let (together, singly) = (pages(2_000), pages(1));
+        assert!(together * 3 < singly * 2, "{together} and {singly} pages");
+    }
 
     #[test]
     fn any_keys_give_the_same_table_as_single_inserts() {
