@@ -26,7 +26,8 @@ struct Keyed {
     mac: Hmac<Sha256>,
 }
 
-/// The MAC is as secret as the key, and does not wipe itself.
+/// The MAC is as secret as the key, and does not wipe itself. The `zeroize` feature of `sha2` would do that, but also
+/// for every hash of public data, such as those of the audit tree.
 impl Drop for Keyed {
     fn drop(&mut self) {
         self.mac = hmac(&[0; 32]);
