@@ -49,7 +49,7 @@ mod tests {
             let tx = db.begin_write().unwrap();
             let mut table = tx.open_table(TableDefinition::<u64, &[u8]>::new("runs")).unwrap();
             table.insert(u64::MAX, &[][..]).unwrap();
-            for keys in Vec::from_iter(0..2_000).chunks(run) {
+            for keys in (0..2_000).collect::<Vec<_>>().chunks(run) {
                 insert(&mut table, keys.iter().map(|key| (*key, [0; 100]))).unwrap();
             }
             table.stats().unwrap().leaf_pages()
