@@ -10,13 +10,16 @@ SCRIPT = Path(__file__).parents[2] / ".ci/checkout.sh"
 MAKEFILE = "outdated:\n\t@echo cleaned\n"
 LONG_AGO = 1_000_000_000
 
+# None deletes a file.
+Files = dict[str, str | None]
 
-def git(*words):
+
+def git(*words: str | Path) -> None:
     settings = ["-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
     subprocess.run(["git", *settings, *words], check=True, capture_output=True)
 
 
-def write(folder, files):
+def write(folder: Path, files: Files) -> None:
     for name, text in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         if text is None:
@@ -25,18 +28,18 @@ def write(folder, files):
             (folder / name).write_text(text)
 
 
-def commit(files):
+def commit(files: Files) -> None:
     write(Path.cwd(), files)
     git("add", "--all")
     git("commit", "--message", "change")
 
 
-def check_out(kept):
+def check_out(kept: Path) -> str:
     return subprocess.run([SCRIPT, kept], check=True, capture_output=True, text=True).stdout
 
 
 @pytest.fixture
-def kept(tmp_path, monkeypatch):
+def kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     git("init", tmp_path / "clone")
     monkeypatch.chdir(tmp_path / "clone")
     commit({"Makefile": MAKEFILE, ".gitignore": "dist\n.venv\n", "same.rs": "same", "other.rs": "first"})
@@ -48,7 +51,7 @@ def kept(tmp_path, monkeypatch):
     return kept
 
 
-def test_only_changed_files_get_a_new_time(kept):
+def test_only_changed_files_get_a_new_time(kept: Path) -> None:
     commit({"other.rs": "second"})
     assert "cleaned" not in check_out(kept)
     assert (kept / "other.rs").read_text() == "second"
@@ -56,7 +59,7 @@ def test_only_changed_files_get_a_new_time(kept):
     assert (kept / "web-ui/dist/stamp").exists()
 
 
-def test_what_a_run_left_and_what_is_not_committed_is_not_tested(kept):
+def test_what_a_run_left_and_what_is_not_committed_is_not_tested(kept: Path) -> None:
     write(kept, {"other.rs": "changed by a test", "left.rs": "", ".venv/installed": ""})
     write(Path.cwd(), {"other.rs": "not committed", "forgotten.rs": ""})
     check_out(kept)
@@ -74,33 +77,33 @@ def test_what_a_run_left_and_what_is_not_committed_is_not_tested(kept):
         {"sdk/Cargo.lock": ""},
     ],
 )
-def test_a_change_that_make_would_not_notice_builds_everything_again(kept, change):
+def test_a_change_that_make_would_not_notice_builds_everything_again(kept: Path, change: Files) -> None:
     commit(change)
     assert "cleaned" in check_out(kept)
     assert (kept / "same.rs").stat().st_mtime > LONG_AGO
     assert not (kept / "web-ui/dist").exists()
 
 
-def test_a_commit_that_this_clone_does_not_have_is_replaced(kept):
+def test_a_commit_that_this_clone_does_not_have_is_replaced(kept: Path) -> None:
     git("-C", kept, "commit", "--allow-empty", "--message", "from another clone")
     assert "cleaned" in check_out(kept)
 
 
-def test_a_run_that_was_killed_does_not_stop_the_next(kept):
+def test_a_run_that_was_killed_does_not_stop_the_next(kept: Path) -> None:
     write(kept, {".git/index.lock": ""})
     commit({"other.rs": "second"})
     check_out(kept)
     assert (kept / "other.rs").read_text() == "second"
 
 
-def test_a_new_compiler_builds_everything_again(kept, tmp_path, monkeypatch):
+def test_a_new_compiler_builds_everything_again(kept: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     write(tmp_path, {"bin/cc": "#!/bin/sh\necho 99\n"})
     (tmp_path / "bin/cc").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
     assert "cleaned" in check_out(kept)
 
 
-def test_another_folder_is_not_overwritten(kept):
+def test_another_folder_is_not_overwritten(kept: Path) -> None:
     with pytest.raises(subprocess.CalledProcessError) as refused:
         check_out(kept.parent / "clone")
     assert "is not a checkout of CI" in refused.value.stderr
