@@ -34,8 +34,6 @@ TOLERANCE = 0.04
 FEW, SOME = 1, 200
 # The place of a new entry in an index depends on hashes with a random key, so these copies are a separate count.
 MOVED, MOVED_TOLERANCE = "moved bytes in indexes", 0.2
-# A call's copies are the difference of two runs, so they also vary with the moves of all calls before it.
-MOVED_BY_CHANCE = 700
 INDEX = re.compile(r"packed::Packed|by_hash::|session_index::|activation::state::Index::")
 
 # With `prctl`, rustix finds the kernel's code for clocks, which valgrind has unmapped. Without, it asks valgrind.
@@ -159,8 +157,7 @@ def main() -> None:
         for name, amount in own.items():
             former = before[call].get(name, 0)
             tolerance = MOVED_TOLERANCE if name == MOVED else TOLERANCE
-            least = MOVED_BY_CHANCE if name == MOVED else FEW if "allocations" in name else SOME
-            is_same = abs(amount - former) <= max(former * tolerance, least)
+            is_same = abs(amount - former) <= max(former * tolerance, FEW if "allocations" in name else SOME)
             differs |= not is_same
             ratio = f"{amount / former:.2f}" if former else "-"
             print(f"{name:28}{amount:12,.1f}{former:12,.1f}{ratio:>8}{'' if is_same else '  differs'}")
