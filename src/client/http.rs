@@ -65,7 +65,13 @@ struct Setup {
 }
 
 impl Setup {
+    /// On a system without certificates, the client trusts nobody. Plain HTTP then works, and HTTPS asks for `--cacert`.
     fn build(&self, connect_within: Duration) -> reqwest::Result<reqwest::Client> {
+        let builder = || self.builder(connect_within);
+        builder().build().or_else(|_| builder().tls_certs_only([]).build())
+    }
+
+    fn builder(&self, connect_within: Duration) -> reqwest::ClientBuilder {
         let mut http = reqwest::Client::builder()
             .user_agent(concat!("usher/", env!("CARGO_PKG_VERSION")))
             // A redirect would send license keys to another server, or turn a POST into a GET.
@@ -81,6 +87,6 @@ impl Setup {
         if let Some(tls) = &self.tls {
             http = http.tls_backend_preconfigured(tls.clone());
         }
-        http.build()
+        http
     }
 }

@@ -9,7 +9,7 @@ use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair, date_time_ymd};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 use rustls_pki_types::PrivatePkcs8KeyDer;
 
-use crate::usher::{directory, usher};
+use crate::usher::{DEV, Dev, Ended, command, directory, usher};
 
 /// A port that accepts connections and never answers.
 fn silent() -> (TcpListener, SocketAddr) {
@@ -101,4 +101,29 @@ fn a_self_signed_certificate_is_accepted_if_it_is_in_the_file_valid_and_for_the_
     check((valid().0, valid().1), "invalid peer certificate");
     check(self_signed("127.0.0.1", 2001), "expired");
     check(self_signed("other.example", 2999), "not valid for name");
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_system_without_certificates_uses_plain_http_and_trusts_no_server() {
+    let empty = directory();
+    let none = [("SSL_CERT_DIR", empty.path()), ("SSL_CERT_FILE", "/dev/null".as_ref())];
+    let dev = Dev::of(command(&format!("{DEV} --set webhooks.allowed_networks=127.0.0.1")).envs(none));
+    let run = |line: &str| Ended::from(dev.command(line).envs(none).output().unwrap());
+    let (listener, plain) = silent();
+    std::thread::spawn(move || listener.incoming().flatten().for_each(|it| answer(it, "418 Teapot")));
+    for (create, call) in [
+        ("webhook create", "webhook test"),
+        (
+            "identity-provider create Acme --kind oidc --client-id acme --issuer",
+            "identity-provider check",
+        ),
+    ] {
+        let created = run(&format!("{create} http://{plain} -o json")).expect_code(0).json();
+        let Ended { out, err, .. } = run(&format!("{call} {}", created["id"].as_str().unwrap()));
+        assert!(format!("{out}{err}").contains(" 418"), "{out}{err}");
+    }
+    let (secured, _) = self_signed("127.0.0.1", 2999);
+    let ended = run(&format!("license list --url https://{secured}")).expect_code(1);
+    assert!(ended.err.contains("invalid peer certificate"), "{}", ended.err);
 }

@@ -118,6 +118,10 @@ impl Address {
         self.host() == other.host() && (self.is_here() || self.host().parse::<IpAddr>().is_ok())
     }
 
+    pub(crate) fn has_tls(&self) -> bool {
+        self.0.scheme() == "https"
+    }
+
     fn host(&self) -> &str {
         self.0.host_str().unwrap_or_default().trim_matches(['[', ']'])
     }
@@ -140,6 +144,7 @@ pub struct Outgoing {
     far: OnceLock<Client>,
     /// Loopback addresses are called without the proxy.
     here: OnceLock<Client>,
+    without_tls: OnceLock<Client>,
 }
 
 /// How a call authenticates.
@@ -199,7 +204,11 @@ impl Outgoing {
     }
 
     pub fn client(&self, address: &Address) -> Result<&Client, CallFailed> {
-        let kept = if address.is_here() { &self.here } else { &self.far };
+        let kept = match (address.has_tls(), address.is_here()) {
+            (false, _) => &self.without_tls,
+            (true, true) => &self.here,
+            (true, false) => &self.far,
+        };
         if let Some(client) = kept.get() {
             return Ok(client);
         }
@@ -208,8 +217,18 @@ impl Outgoing {
     }
 }
 
-pub(crate) fn builder(address: &Address) -> ClientBuilder {
-    let builder = Client::builder()
+/// A client for plain HTTP does not read the system's certificates, so it also works on a machine that has none.
+pub fn builder_for(has_tls: bool) -> ClientBuilder {
+    let builder = Client::builder();
+    if has_tls { builder } else { builder.tls_certs_only([]) }
+}
+
+fn builder(address: &Address) -> ClientBuilder {
+    with_limits(builder_for(address.has_tls()), address)
+}
+
+pub(crate) fn with_limits(builder: ClientBuilder, address: &Address) -> ClientBuilder {
+    let builder = builder
         .redirect(Policy::none())
         .connect_timeout(CONNECT_WITHIN)
         .timeout(WITHIN);

@@ -58,7 +58,8 @@ impl Authority {
     pub(super) fn new(settings: &AcmeSettings) -> Result<Self, Failed> {
         let unusable = |why: &dyn std::fmt::Display| Failed::new(Cause::Authority, why);
         let directory = Address::parse(&settings.directory).map_err(|error| unusable(&error))?;
-        let mut builder = http_client::builder(&directory);
+        // Any directory may name HTTPS addresses.
+        let mut builder = http_client::with_limits(reqwest::Client::builder(), &directory);
         if let Some(file) = &settings.ca_file {
             let text =
                 read_pem(file, Wanted::Certificate).map_err(|error| unusable(&format!("acme.ca_file: {error}")))?;

@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
-use crate::http_client::{Address, shortened};
+use crate::http_client::{Address, builder_for, shortened};
 use crate::keys::Base64;
 
 /// The time limit for the credentials, and for the call.
@@ -55,7 +55,7 @@ impl Kms<'_> {
         let url = format!("{}/v1/{}:{method}", self.url.trim_end_matches('/'), self.key);
         let address = Address::parse(&url).context("seal.kms_url")?;
         let token = access_token().await?;
-        let client = reqwest::Client::builder().redirect(Policy::none()).timeout(WITHIN);
+        let client = builder_for(address.has_tls()).redirect(Policy::none()).timeout(WITHIN);
         let client = if address.is_here() { client.no_proxy() } else { client }.build()?;
         let sent = client
             .post(address.as_str())

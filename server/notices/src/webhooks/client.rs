@@ -8,7 +8,7 @@ use reqwest::header::{CONTENT_TYPE, RETRY_AFTER};
 use reqwest::redirect::Policy;
 use reqwest::{Client, ClientBuilder, Proxy, Response};
 use tokio::sync::OnceCell;
-use usher_node::http_client::{redirect_target, shortened};
+use usher_node::http_client::{builder_for, redirect_target, shortened};
 use usher_node::networks::Networks;
 use usher_node::outbox::Worker;
 
@@ -78,7 +78,7 @@ impl Clients {
             }
             _ => {
                 let client = if guard.is_https { &self.https } else { &self.http };
-                let builder = || Client::builder().no_proxy().dns_resolver(guard);
+                let builder = || builder_for(guard.is_https).no_proxy().dns_resolver(guard);
                 client.get_or_try_init(|| build(builder())).await?
             }
         };
