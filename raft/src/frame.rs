@@ -46,3 +46,31 @@ pub(crate) async fn write<T: Serialize>(to: &mut (impl AsyncWrite + Unpin), mess
     to.write_all(&bytes).await?;
     to.flush().await
 }
+
+/// Copies a long `Vec<u8>` at once. By default, serde visits each byte. In postcard, the encoding is the same.
+pub(crate) mod bytes {
+    use serde::{Deserialize, Deserializer, Serializer};
+
+    pub(crate) fn serialize<S: Serializer>(bytes: &[u8], to: S) -> Result<S::Ok, S::Error> {
+        to.serialize_bytes(bytes)
+    }
+
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<u8>, D::Error> {
+        <&[u8]>::deserialize(from).map(Vec::from)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::wire::Request;
+
+    #[test]
+    fn a_chunk_is_encoded_as_the_list_of_bytes_that_released_nodes_expect() {
+        for length in [0, 1, 128, 70_000] {
+            let chunk: Vec<u8> = (0..=u8::MAX).cycle().take(length).collect();
+            let sent = postcard::to_stdvec(&Request::SnapshotChunk(chunk.clone())).unwrap();
+            assert_eq!(sent[1..], postcard::to_stdvec(&chunk).unwrap());
+            assert!(matches!(postcard::from_bytes(&sent), Ok(Request::SnapshotChunk(read)) if read == chunk));
+        }
+    }
+}

@@ -68,7 +68,7 @@ pub(crate) enum Request {
         vote: Vote,
     },
     /// The next bytes of the snapshot.
-    SnapshotChunk(Vec<u8>),
+    SnapshotChunk(#[serde(with = "crate::frame::bytes")] Vec<u8>),
     /// The snapshot is complete and must be installed. Repeated until the installation is finished.
     SnapshotEnd,
     /// Proposes these commands, if the peer is the leader.
@@ -177,7 +177,7 @@ pub(crate) enum Answer {
     /// To `HandOver`: success, or the reason for a failure.
     HandedOver(Result<(), String>),
     /// To `Audit`: an encoded segment.
-    Audit(Vec<u8>),
+    Audit(#[serde(with = "crate::frame::bytes")] Vec<u8>),
     /// To every request of an inquiry.
     Standing(Standing),
 }
