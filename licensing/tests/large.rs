@@ -225,3 +225,16 @@ fn a_cost_beyond_the_largest_number_is_refused() {
     let is_named = matches!(&outcome, Outcome::Rejected(Rejection::InvalidField { field, .. }) if &**field == "use");
     assert!(is_named, "{outcome:?}");
 }
+
+#[test]
+fn a_tick_ends_fewer_sessions_than_a_command() {
+    let mut world = World::new(terms(150), &[]);
+    for machine in 0..150 {
+        world.session(acquire(machine, machine, Vec::new()));
+    }
+    world.wait(terms(150).ttl);
+    for left in [86, 22, 0] {
+        world.apply_as(Actor::System, Command::Tick);
+        assert_eq!(world.ledger.sessions_of(LICENSE, None).count(), left);
+    }
+}

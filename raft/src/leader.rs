@@ -29,11 +29,6 @@ const TICK_EVERY: Duration = Duration::from_millis(500);
 /// The shortest pause between two ticks while more sessions have expired than one tick may end.
 const TICK_PAUSE_MIN: Duration = Duration::from_millis(1);
 
-/// A pause lasts this many times as long as the tick before it, but never so long that time stops. Expired sessions can
-/// wait, because those of a license are ended before its seats are counted. Without the pause, other requests would
-/// wait for all nodes to apply and write the ends.
-const TICK_PAUSE_TIMES: u32 = 3;
-
 /// The leader's side of proposing. It exists on every node and refuses where the node does not lead.
 pub(crate) struct Leadership {
     raft: Raft,
@@ -141,7 +136,9 @@ impl Leadership {
         let begun = Instant::now();
         // The next tick makes up for one that failed.
         self.propose(vec![Proposal::by_system(Command::Tick)]).await.ok()?;
-        let pause = (begun.elapsed() * TICK_PAUSE_TIMES).clamp(TICK_PAUSE_MIN, TICK_EVERY);
+        // Without a pause, other requests would wait for all nodes to apply and write the ends. Expired sessions can wait,
+        // because those of a license are ended before its seats are counted.
+        let pause = begun.elapsed().clamp(TICK_PAUSE_MIN, TICK_EVERY);
         self.machine.ledger(Ledger::is_behind).then_some(pause)
     }
 

@@ -30,8 +30,10 @@ enum Kind {
     UsageHour,
 }
 
-/// The order of a tick. It ends up to [`ENDED_AT_ONCE_MAX`] of each group. Both orders decide the order of the audit log,
-/// so they never change.
+/// What a tick ends of each group. Hundreds of ticks can follow each other, so each is shorter than a single command may be.
+const ENDED_PER_TICK_MAX: usize = 64;
+
+/// The order of a tick. Both orders decide the order of the audit log, so they never change.
 const TICK: [&[Kind]; 5] = [
     &[
         Kind::Session,
@@ -95,12 +97,18 @@ const FORGOTTEN_PER_ENTRY_MAX: usize = 400;
 impl Ledger {
     /// Ends what has expired, the oldest deadline first. [`Self::is_behind`] asks for another tick.
     pub(crate) fn tick(&mut self) -> Outcome {
+        let in_steps = self.supports(Feature::EndsInSteps);
+        let most = if in_steps {
+            ENDED_PER_TICK_MAX
+        } else {
+            ENDED_AT_ONCE_MAX
+        };
         let closing = self.sessions.closings.iter().next().map(|closing| closing.license);
         if let Some(license) = closing {
-            self.continue_closing(license, ENDED_AT_ONCE_MAX);
+            self.continue_closing(license, most);
         }
         for group in TICK {
-            at_most(ENDED_AT_ONCE_MAX, || {
+            at_most(most, || {
                 let due = group.iter().find_map(|kind| self.due(*kind));
                 due.map(|due| self.end(due)).is_some()
             });

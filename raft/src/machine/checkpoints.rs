@@ -3,7 +3,6 @@
 use std::io;
 use std::time::Duration;
 
-use licensing::ledger::Ledger;
 use storage::checkpoint::Checkpoint;
 
 use super::Machine;
@@ -16,6 +15,9 @@ const CHECKPOINT_EVERY: Duration = Duration::from_secs(1);
 /// This many changed rows cause an earlier checkpoint. Nothing is applied while the changes are copied, which takes
 /// about 0.3 µs per row: 6 ms for this many, while the disk keeps up.
 const CHECKPOINT_ROWS_MAX: usize = 20_000;
+
+/// The same while ticks end a backlog. They wait for the checkpoints, so smaller ones delay only the ticks.
+const BACKLOG_ROWS_MAX: usize = 5_000;
 
 impl Machine {
     /// Waits until [`history`](Self::history) includes everything that was applied before this call. The node writes a
@@ -36,9 +38,7 @@ impl Machine {
                 return;
             }
             let due = tokio::time::Instant::now() + CHECKPOINT_EVERY;
-            while self.state().ledger.changed_rows() < CHECKPOINT_ROWS_MAX
-                && tokio::time::timeout_at(due, applied.changed()).await.is_ok()
-            {}
+            while !self.has_many_changes() && tokio::time::timeout_at(due, applied.changed()).await.is_ok() {}
             if let Err(error) = self.checkpoint().await {
                 tracing::error!(%error, "the ledger cannot be written; this node stops");
                 self.shared.failed.send_replace(Some(error.to_string()));
@@ -50,7 +50,13 @@ impl Machine {
     /// Waits while so many rows have changed that a checkpoint is due. More would lock the ledger longer while they are copied.
     pub(crate) async fn wait_for_checkpoint(&self) {
         let mut taken = self.shared.taken.subscribe();
-        while self.ledger(Ledger::changed_rows) >= CHECKPOINT_ROWS_MAX && taken.changed().await.is_ok() {}
+        while self.has_many_changes() && taken.changed().await.is_ok() {}
+    }
+
+    fn has_many_changes(&self) -> bool {
+        let state = self.state();
+        let rows = state.ledger.changed_rows();
+        rows >= CHECKPOINT_ROWS_MAX || (state.has_backlog && rows >= BACKLOG_ROWS_MAX)
     }
 
     /// Writes a last checkpoint, so that the next start has little to replay.
@@ -121,24 +127,45 @@ mod tests {
     use super::*;
     use crate::types::{Batch, LogId, TypeConfig};
 
-    #[tokio::test]
-    async fn many_changed_rows_are_waited_for_until_a_checkpoint_has_taken_them() {
+    fn apply(machine: &Machine, commands: impl IntoIterator<Item = Command>) {
+        let entry = Entry::at(At::from_ms(1), commands.into_iter().map(Proposal::by_system).collect());
+        let leader = openraft::alias::CommittedLeaderIdOf::<TypeConfig>::new(1);
+        let id = LogId::new(leader, machine.applied() + 1);
+        machine.apply_offline(id, EntryPayload::Normal(Batch(Arc::new(entry))));
+    }
+
+    async fn with_changed_rows(count: usize) -> Machine {
         let machine = Machine::open(Arc::new(MemoryDisk::new().unwrap())).await.unwrap();
         assert!(machine.wait_for_checkpoint().now_or_never().is_some());
         let create = |number: usize| {
-            Proposal::by_system(Command::CreateCustomer(CreateCustomer {
+            Command::CreateCustomer(CreateCustomer {
                 id: CustomerId::from_bytes((number as u128).to_be_bytes()),
                 name: "Acme".into(),
                 email: None,
                 reference: None,
-            }))
+            })
         };
-        let entry = Entry::at(At::from_ms(1), (0..CHECKPOINT_ROWS_MAX).map(create).collect());
-        let id = LogId::new(openraft::alias::CommittedLeaderIdOf::<TypeConfig>::new(1), 1);
-        machine.apply_offline(id, EntryPayload::Normal(Batch(Arc::new(entry))));
+        apply(&machine, (0..count).map(create));
+        machine
+    }
+
+    #[tokio::test]
+    async fn many_changed_rows_are_waited_for_until_a_checkpoint_has_taken_them() {
+        let machine = with_changed_rows(CHECKPOINT_ROWS_MAX).await;
         let mut waiting = Box::pin(machine.wait_for_checkpoint());
         assert!((&mut waiting).now_or_never().is_none());
         machine.checkpoint().await.unwrap();
         assert!(waiting.now_or_never().is_some());
+    }
+
+    #[tokio::test]
+    async fn fewer_rows_are_many_until_a_tick_has_ended_the_backlog() {
+        let machine = with_changed_rows(BACKLOG_ROWS_MAX).await;
+        assert!(!machine.has_many_changes());
+        machine.state().has_backlog = true;
+        apply(&machine, [Command::RestartTurns]);
+        assert!(machine.has_many_changes());
+        apply(&machine, [Command::Tick]);
+        assert!(!machine.has_many_changes());
     }
 }

@@ -19,6 +19,8 @@ pub(super) struct State {
     pub(super) applied: Option<LogId>,
     pub(super) membership: Membership,
     pub(super) digests: Digests,
+    /// Whether the last tick has left something for the next one.
+    pub(super) has_backlog: bool,
 }
 
 impl State {
@@ -28,6 +30,7 @@ impl State {
             membership: decode("the membership", &loaded.membership)?,
             ledger: loaded.ledger,
             digests: Digests::default(),
+            has_backlog: false,
         })
     }
 
@@ -42,6 +45,14 @@ impl State {
             EntryPayload::Normal(batch) => {
                 let applied = self.ledger.apply(&batch.0);
                 log_commands(&self.ledger, &batch.0.proposals, &applied);
+                if batch
+                    .0
+                    .proposals
+                    .first()
+                    .is_some_and(|it| matches!(it.command, Command::Tick))
+                {
+                    self.has_backlog = self.ledger.is_behind();
+                }
                 Answers(applied)
             }
             EntryPayload::Membership(members) => {
