@@ -20,6 +20,10 @@ impl<K: Copy + Ord> ByHash<K> {
         Self(rows.map(|(hash, key)| ((prefix(hash), key), ())).collect())
     }
 
+    pub(crate) const fn len(&self) -> usize {
+        self.0.len()
+    }
+
     pub(crate) fn insert(&mut self, hash: &[u8], key: K) {
         self.0.insert((prefix(hash), key), ());
     }

@@ -52,6 +52,10 @@ pub(crate) fn optional<T: ?Sized>(value: Option<&T>, check: impl FnOnce(&T) -> C
 }
 
 fn is_plain(text: &str, chars: RangeInclusive<usize>) -> bool {
+    // Every node checks six texts for each acquire, and nearly all are ASCII.
+    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+        return chars.contains(&text.len());
+    }
     chars.contains(&text.chars().count()) && !text.chars().any(char::is_control)
 }
 

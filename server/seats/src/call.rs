@@ -95,7 +95,7 @@ impl Call {
             client: Some(Arc::new(self.client.clone())),
         };
         // The session's hash already includes license, hardware, instance and request id, so it is the complete scope.
-        let scope = self.session.hash();
+        let scope = ask.session;
         let asked = self.replaces.as_ref().map(|SessionSecret(secret)| secret.hash());
         let mut content = asked.map_or([0; 32], |hash| *hash.as_bytes()).to_vec();
         let mut user_holder = None;

@@ -122,6 +122,10 @@ impl Ledger {
     }
 
     fn is_live_without_mark(&self, license: LicenseId, holder: HolderKey) -> bool {
+        // All current SDKs send marks, which saves a search of the largest index.
+        if self.machines.marked_at_least() == self.sessions.live.len() {
+            return false;
+        }
         let first = self.sessions.of_holder(license, holder).first();
         first.is_some_and(|no| !self.machines.rows.contains(*no))
     }

@@ -23,6 +23,11 @@ impl Machines {
         self.find(&self.live, license, key)
     }
 
+    /// At least this many live sessions have a mark. A row whose two keys start alike is in the index only once.
+    pub(crate) const fn marked_at_least(&self) -> usize {
+        self.live.len() / 2
+    }
+
     /// The newest session with this hardware or mark that has a ghost.
     pub(crate) fn ghost(&self, license: LicenseId, key: HolderKey) -> Option<SessionNo> {
         self.find(&self.ghosts, license, key).next()
