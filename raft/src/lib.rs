@@ -30,6 +30,7 @@ mod holds;
 mod identity;
 mod inquiry;
 mod join;
+mod joining_snapshot;
 mod leader;
 mod leader_transfer;
 mod link;

@@ -22,6 +22,7 @@ use openraft::rt::WatchReceiver;
 use openraft::{ChangeMembers, ServerState};
 use tokio::time::timeout;
 
+use crate::joining_snapshot::JoiningSnapshot;
 use crate::leader::Leadership;
 use crate::machine::{Machine, Raft};
 use crate::peers::Peers;
@@ -194,16 +195,24 @@ pub(crate) fn is_majority(count: usize, voters: usize) -> bool {
 }
 
 /// Adapts the membership to the ledger while the node runs.
-pub(crate) async fn follow_ledger(raft: Raft, machine: Machine, peers: Arc<Peers>, leadership: Arc<Leadership>) {
+pub(crate) async fn follow_ledger(
+    raft: Raft,
+    machine: Machine,
+    peers: Arc<Peers>,
+    leadership: Arc<Leadership>,
+    snapshot: JoiningSnapshot,
+) {
     let mut due = tokio::time::interval(COMPARE_EVERY);
     due.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let mut handed_over_in = None;
     loop {
         due.tick().await;
-        let Some(seen) = look(&raft, &machine, &peers, handed_over_in) else {
-            continue;
-        };
-        let Some(change) = seen.next() else { continue };
+        let next = || look(&raft, &machine, &peers, handed_over_in)?.next();
+        if matches!(next(), Some(Change::AddLearner(..))) {
+            snapshot.take(&raft).await;
+        }
+        // The members may have changed during a snapshot.
+        let Some(change) = next() else { continue };
         if matches!(change, Change::HandOver(_)) {
             handed_over_in = Some(raft.metrics().borrow_watched().current_term);
         }

@@ -6,6 +6,7 @@
 
 use std::time::Duration;
 
+use licensing::ledger::Ledger;
 use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -27,6 +28,9 @@ const WAIT_MAX: Duration = Duration::from_millis(500);
 /// An erasure has several commands. The snapshot waits until there was none for this long.
 const ERASURE_ENDS_AFTER: Duration = Duration::from_secs(2);
 
+/// This part of [`Tuning::snapshot_bytes`] stays in the log before a snapshot.
+pub(crate) const KEPT_DIVISOR: u64 = 4;
+
 /// Ends when openraft stops.
 pub(crate) async fn keep_log_short(raft: Raft, machine: Machine, log: Log, tuning: Tuning) -> Option<()> {
     let (mut built, mut grown) = (machine.watch_snapshots(), log.watch_growth());
@@ -34,14 +38,13 @@ pub(crate) async fn keep_log_short(raft: Raft, machine: Machine, log: Log, tunin
     loop {
         let snapshot = machine.snapshot_index();
         let by_erasure = Some(*erased.borrow_and_update()).filter(|index| *index <= snapshot);
-        let by_bytes = log.sizes(|sizes| sizes.keeping(tuning.snapshot_bytes / 4, snapshot));
+        let by_bytes = log.sizes(|sizes| sizes.keeping(tuning.snapshot_bytes / KEPT_DIVISOR, snapshot));
         let last = snapshot.saturating_sub(tuning.log_entries_kept).max(by_bytes);
         let last = last.max(by_erasure.unwrap_or(0));
         purge(&raft, &log, snapshot, last).await?;
         machine.erasures().note_purged(last);
-        // A large ledger waits for more, so that its snapshots write less than its log.
-        let due = tuning.snapshot_bytes.max(2 * machine.snapshot_bytes());
         while machine.snapshot_index() == snapshot {
+            let due = bytes_between_snapshots(&machine, &tuning);
             let has_erased = *erased.borrow_and_update() > snapshot;
             while has_erased && timeout(ERASURE_ENDS_AFTER, erased.changed()).await.is_ok() {}
             if has_erased || (machine.applied() > snapshot && log.sizes(|sizes| sizes.after(snapshot)) >= due) {
@@ -58,6 +61,12 @@ pub(crate) async fn keep_log_short(raft: Raft, machine: Machine, log: Log, tunin
             }
         }
     }
+}
+
+/// A large ledger waits for more, so that its snapshots write less than its log. It may have outgrown its last snapshot.
+pub(crate) fn bytes_between_snapshots(machine: &Machine, tuning: &Tuning) -> u64 {
+    let rows = machine.ledger(Ledger::row_bytes) as u64;
+    tuning.snapshot_bytes.max(2 * machine.snapshot_bytes().max(rows))
 }
 
 async fn purge(raft: &Raft, log: &Log, snapshot: u64, last: u64) -> Option<()> {

@@ -250,7 +250,7 @@ impl PeerPort {
                 .await
                 .map_or(Answer::Stopped, Answer::Transfer),
             Request::SnapshotBegin { vote } => {
-                let incoming = self.machine.receive_snapshot().await.map_err(io::Error::other)?;
+                let incoming = self.machine.snapshots().receive().await.map_err(io::Error::other)?;
                 *receiving = Some(Receiving::Chunks { vote, incoming });
                 Answer::GoOn
             }

@@ -41,7 +41,7 @@ impl RaftStateMachine<TypeConfig> for Carrying {
     }
 
     async fn install_snapshot(&mut self, meta: &SnapshotMeta, snapshot: Snapshot) -> Result<(), io::Error> {
-        let mut incoming = self.0.receive_snapshot().await.map_err(io::Error::other)?;
+        let mut incoming = self.0.snapshots().receive().await.map_err(io::Error::other)?;
         let mut reader = snapshot.reader();
         while let Some(piece) = reader.next().await.map_err(io::Error::other)? {
             incoming.write(piece).await.map_err(io::Error::other)?;

@@ -476,6 +476,56 @@ async fn the_log_is_purged_in_steps_up_to_the_entries_that_are_kept() {
     assert!(status.purged + 50 <= status.snapshot);
 }
 
+/// Each has 128 KiB, and is rejected.
+async fn write_large_entries(cluster: &Cluster, count: usize) {
+    for _ in 0..count {
+        let (license, reason) = (LicenseId::from_bytes([9; 16]), "x".repeat(128 << 10).into());
+        ask(cluster, Command::SuspendLicense { license, reason }).await;
+    }
+}
+
+#[tokio::test]
+async fn a_new_node_gets_a_new_snapshot_instead_of_a_long_log() {
+    let mut all = Cluster3::start_tuned(Tuning {
+        snapshot_bytes: 4 << 20,
+        ..Tuning::default()
+    })
+    .await;
+    let cluster = all.cluster(0);
+    write_large_entries(&cluster, 24).await;
+    let before = cluster.status();
+    assert_eq!(before.snapshot, 0);
+    let new = all.join(None).await;
+    wait_for("its ledger", async || all.cluster(new).barrier().await.is_ok()).await;
+    assert!(all.cluster(new).status().snapshot >= before.last_log);
+}
+
+#[tokio::test]
+async fn a_growing_ledger_gets_no_snapshot_that_is_larger_than_its_log() {
+    let all = Cluster3::start_tuned(Tuning {
+        snapshot_bytes: 64 << 10,
+        ..Tuning::default()
+    })
+    .await;
+    let cluster = all.cluster(0);
+    let create = |number: u128| {
+        let customer = CreateCustomer {
+            id: CustomerId::from_bytes(number.to_be_bytes()),
+            name: "x".repeat(60).into(),
+            email: None,
+            reference: None,
+        };
+        ask(&cluster, Command::CreateCustomer(customer))
+    };
+    // More than 512 KiB of entries.
+    for round in 0..35 {
+        futures::future::join_all((0..200).map(|number| create(round * 200 + number))).await;
+    }
+    assert_eq!(cluster.status().snapshot, 0);
+    write_large_entries(&cluster, 24).await;
+    wait_for("the snapshot", async || cluster.status().snapshot > 0).await;
+}
+
 #[tokio::test]
 async fn a_few_large_entries_cause_a_snapshot_and_are_purged() {
     let all = Cluster3::start_tuned(Tuning {
@@ -485,10 +535,7 @@ async fn a_few_large_entries_cause_a_snapshot_and_are_purged() {
     .await;
     let cluster = all.cluster(0);
     let first = cluster.status().last_log;
-    for _ in 0..24 {
-        let (license, reason) = (LicenseId::from_bytes([9; 16]), "x".repeat(128 << 10).into());
-        ask(&cluster, Command::SuspendLicense { license, reason }).await;
-    }
+    write_large_entries(&cluster, 24).await;
     for node in 0..3 {
         wait_for("the purge", async || all.cluster(node).status().purged > first + 8).await;
     }

@@ -23,7 +23,7 @@ use openraft::entry::RaftEntry;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot};
 use storage::checkpoint::StateFile;
 use storage::disk::Disk;
-use storage::snapshot::{Incoming, Snapshot as SnapshotFile, Snapshots};
+use storage::snapshot::{Snapshot as SnapshotFile, Snapshots};
 use tokio::sync::{broadcast, watch};
 
 use self::state::{State, holder_of};
@@ -184,9 +184,8 @@ impl Machine {
         &self.shared.room
     }
 
-    /// Opens a file for a snapshot that a leader sends.
-    pub(crate) async fn receive_snapshot(&self) -> Result<Incoming, storage::Error> {
-        self.shared.snapshots.receive().await
+    pub(crate) fn snapshots(&self) -> &Snapshots {
+        &self.shared.snapshots
     }
 
     /// The index of the last applied entry.

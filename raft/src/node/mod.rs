@@ -24,6 +24,7 @@ use crate::facts::Facts;
 use crate::fence::{Exclusion, Fence};
 use crate::inquiry;
 use crate::join::Admissions;
+use crate::joining_snapshot::JoiningSnapshot;
 use crate::leader::Leadership;
 use crate::machine::Raft;
 use crate::members;
@@ -206,6 +207,12 @@ impl Node {
             machine.clone(),
             Arc::clone(&peers),
             leadership,
+            JoiningSnapshot {
+                machine: machine.clone(),
+                log: log.clone(),
+                disk: Arc::clone(&seams.disk),
+                tuning: config.tuning,
+            },
         )));
         tasks.spawn(ends_never(compare_ledgers::watch(
             Arc::clone(&peers),

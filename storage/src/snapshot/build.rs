@@ -45,7 +45,10 @@ impl Snapshots {
             })
             .await?;
             if next.is_some_and(|end| completes_piece(offset, end)) {
-                sleep(resumed.elapsed() * PAUSE_TIMES).await;
+                let is_awaited = Arc::strong_count(&self.shared.waiters) > 1;
+                if !is_awaited {
+                    sleep(resumed.elapsed() * PAUSE_TIMES).await;
+                }
                 resumed = Instant::now();
             }
         }
@@ -58,5 +61,11 @@ impl Snapshots {
         };
         let _replacing = self.shared.replacing.lock().await;
         self.publish(snapshot).await
+    }
+
+    /// Builds make no pauses until `wait` has ended or is dropped. This includes a build that has already begun.
+    pub async fn without_pauses<T>(&self, wait: impl Future<Output = T>) -> T {
+        let _waiter = Arc::clone(&self.shared.waiters);
+        wait.await
     }
 }

@@ -46,6 +46,8 @@ struct Shared {
     unfinished: Arc<Mutex<BTreeSet<String>>>,
     /// Makes the names of unfinished files unique.
     serial: AtomicU64,
+    /// Each caller of [`Snapshots::without_pauses`] holds a clone.
+    waiters: Arc<()>,
 }
 
 /// One snapshot. The file stays readable while this value exists, also after a newer one has replaced it.
@@ -113,6 +115,7 @@ impl Snapshots {
             replacing: tokio::sync::Mutex::default(),
             unfinished: Arc::default(),
             serial: AtomicU64::default(),
+            waiters: Arc::default(),
         };
         let snapshots = Self {
             shared: Arc::new(shared),

@@ -2,6 +2,7 @@
 
 use std::io::ErrorKind;
 use std::sync::Arc;
+use std::time::Duration;
 
 use licensing::audit::Topic;
 use licensing::digest::Digest;
@@ -12,6 +13,7 @@ use storage::checkpoint::{Order, StateFile};
 use storage::disk::Disk;
 use storage::faulty::{Call, FaultyDisk, PowerLoss};
 use storage::snapshot::{Snapshot, Snapshots};
+use tokio::time::Instant;
 
 use crate::business::{Business, history_of, license, log_id, members};
 use crate::chance::{Chance, simulate, unless_dead};
@@ -460,5 +462,27 @@ fn a_power_failure_during_an_installation_leaves_the_old_or_the_new_state() {
             },
         )
         .await;
+    });
+}
+
+#[test]
+fn a_build_makes_no_pauses_while_it_is_awaited() {
+    simulate(async {
+        let node = Node::fresh(40).await;
+        let mut business = business(&node, 40, 1).await;
+        node.disk.set_stall_max(Duration::ZERO);
+        business.enrol(30_000);
+        let mut simulated_times = Vec::new();
+        for is_awaited in [true, false] {
+            business.work_and_save(1, &node.state).await;
+            let (begun, build) = (Instant::now(), node.snapshots.build(&node.state));
+            if is_awaited {
+                node.snapshots.without_pauses(build).await.unwrap();
+            } else {
+                build.await.unwrap();
+            }
+            simulated_times.push(begun.elapsed());
+        }
+        assert!(simulated_times[0] * 3 / 2 < simulated_times[1], "{simulated_times:?}");
     });
 }
