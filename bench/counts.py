@@ -12,16 +12,19 @@ import argparse
 import contextlib
 import json
 import re
+import shutil
 import subprocess
 import sys
+import tempfile
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from pathlib import Path
 
 from lockstep import Computer, Lockstep
 from single import large_license, node_on_disk
-from usher_kit import Client, Node, expect
+from usher_kit import Node, expect
 from valgrind import read_copies, read_profile
 
 RECORDED = Path(__file__).with_name("counts.json")
@@ -50,44 +53,61 @@ GENERAL = re.compile(r"[<&]*(core|alloc|std)::|[^:]*$")
 Counts = dict[str, dict[str, Counter[str]]]
 
 
+@dataclass(frozen=True)
+class Origin:
+    """A stopped node with licenses. Runs are subtracted from each other, so all start from its data and have its hashes."""
+
+    node: Node
+    key: str
+    # Of a license with activations, if the build has them.
+    home_key: str | None
+
+
 @contextlib.contextmanager
-def under_valgrind(usher: Path, *options: str) -> Iterator[tuple[Node, Client]]:
-    """A node with one runtime thread. The tool writes its files into the node's home."""
+def prepared(usher: Path) -> Iterator[Origin]:
     with node_on_disk(usher) as (node, admin):
+        home = {"product": "coditect", "code": "home", "name": "Home", "seat": "activation"}
+        has_permits = admin.call("POST", "/plans", home).status == 201
+        origin = Origin(node, large_license(admin), large_license(admin, "home") if has_permits else None)
         node.stop()
+        yield origin
+
+
+@contextlib.contextmanager
+def under_valgrind(origin: Origin, *options: str) -> Iterator[Node]:
+    """A node with one runtime thread. The tool writes its files into the node's home."""
+    with Node(origin.node.usher, Path(tempfile.mkdtemp(dir=origin.node.home)), tls=False) as node:
+        shutil.copytree(origin.node.data, node.data)
         node.wrapper = [*WITHOUT_PRCTL, "valgrind", "--quiet", "--fair-sched=yes", *options]
         node.environment["TOKIO_WORKER_THREADS"] = "1"
         node.start()
-        yield node, admin
+        yield node
 
 
-def steps(node: Node, admin: Client) -> Iterator[str]:
+def steps(node: Node, origin: Origin) -> Iterator[str]:
     """Makes the calls of each kind, and then yields its name. What it does before an empty name is not counted."""
-    key, computers = large_license(admin), [Computer(number) for number in range(CALLS)]
-    home = {"product": "coditect", "code": "home", "name": "Home", "seat": "activation"}
-    has_permits = admin.call("POST", "/plans", home).status == 201
-    home_key = large_license(admin, "home") if has_permits else key
+    computers = [Computer(number) for number in range(CALLS)]
     with contextlib.closing(Lockstep(node, WIDTH)) as calls:
         others = [Computer(CALLS + number) for number in range(CALLS)]
-        activated = calls.run([computer.acquire(home_key) for computer in others])
+        activated = calls.run([computer.acquire(origin.home_key or origin.key) for computer in others])
         yield ""
-        seats = calls.run([computer.acquire(key) for computer in computers])
+        seats = calls.run([computer.acquire(origin.key) for computer in computers])
         yield "acquire"
         calls.run(list(map(Computer.heartbeat, computers, seats)))
         yield "heartbeat"
         calls.run(list(map(Computer.release, computers, seats)))
         yield "release"
-        if has_permits:
+        if origin.home_key:
             calls.run(list(map(Computer.check, others, activated)))
             yield "check"
 
 
-def with_callgrind(usher: Path, scope: str, *options: str) -> Counts:
+def with_callgrind(origin: Origin, scope: str, *options: str) -> Counts:
     """Instructions and allocations."""
     files = ["--callgrind-out-file=profile", "--separate-threads=yes", "--compress-strings=no", "--compress-pos=no"]
     counts: Counts = {}
-    with under_valgrind(usher, "--tool=callgrind", *files, *options) as (node, admin):
-        for number, call in enumerate(steps(node, admin), 1):
+    with under_valgrind(origin, "--tool=callgrind", *files, *options) as node:
+        for number, call in enumerate(steps(node, origin), 1):
             subprocess.run(["vgdb", f"--pid={node.pid}", "--max-invoke-ms=0", "dump"], check=True, capture_output=True)
             threads = map(read_profile, node.home.glob(f"profile.{number}-*"))
             kept = [thread for thread in threads if not any(name.startswith(COMMIT) for name in thread.instructions)]
@@ -98,31 +118,31 @@ def with_callgrind(usher: Path, scope: str, *options: str) -> Counts:
     return counts
 
 
-def copied_until(usher: Path, last: str) -> dict[str, Counter[str]]:
+def copied_until(origin: Origin, last: str) -> dict[str, Counter[str]]:
     """The bytes that a node copies from its start to the end of one step. DHAT reports only when the node stops."""
     options = ["--tool=dhat", "--mode=copy", "--num-callers=40", "--dhat-out-file=copies"]
-    with under_valgrind(usher, *options) as (node, admin):
-        next(call for call in steps(node, admin) if call == last)
+    with under_valgrind(origin, *options) as node:
+        next(call for call in steps(node, origin) if call == last)
         node.stop()
         copied: dict[str, Counter[str]] = {name: Counter() for name in ("copied bytes", "copied bytes in apply", MOVED)}
         for size, stack in read_copies(node.home / "copies"):
             if any(map(TIMED.search, stack)):
                 continue
-            origin = next((function for function in stack if not GENERAL.match(function)), stack[-1])
-            if INDEX.search(origin):
-                copied[MOVED][origin] += size
+            caller = next((function for function in stack if not GENERAL.match(function)), stack[-1])
+            if INDEX.search(caller):
+                copied[MOVED][caller] += size
             else:
-                copied["copied bytes"][origin] += size
-                copied["copied bytes in apply"][origin] += size * (APPLY in stack)
+                copied["copied bytes"][caller] += size
+                copied["copied bytes in apply"][caller] += size * (APPLY in stack)
         return copied
 
 
 def count(usher: Path) -> Counts:
     print(f"counting the calls of {usher} …", file=sys.stderr)
-    with ThreadPoolExecutor(2) as pool:
-        in_apply = pool.submit(with_callgrind, usher, " in apply", f"--toggle-collect={APPLY}")
-        counts = with_callgrind(usher, "")
-        copied = list(pool.map(lambda call: copied_until(usher, call), counts))
+    with prepared(usher) as origin, ThreadPoolExecutor(2) as pool:
+        in_apply = pool.submit(with_callgrind, origin, " in apply", f"--toggle-collect={APPLY}")
+        counts = with_callgrind(origin, "")
+        copied = list(pool.map(lambda call: copied_until(origin, call), counts))
     for call, before, after in zip(list(counts)[1:], copied, copied[1:]):
         counts[call] |= in_apply.result()[call] | {name: after[name] - before[name] for name in after}
     del counts[""]
