@@ -118,6 +118,7 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
             restarts.append(restart(killed))
         time.sleep(8)
         print("replacing the other follower after the loss of its disk …", file=sys.stderr)
+        lost_at = time.time()
         ready, whole = replace(nodes, lost)
         print("sending heartbeats to the end of the interval …", file=sys.stderr)
         calm_from, stalls = time.time(), Stalls(nodes.nodes)
@@ -147,6 +148,7 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
             "median": statistics.median(calm),
             "longest": max(calm),
             "each": calm,
+            "each_during_recovery": [p99 for at, p99 in slots(told["beating"]) if lost_at <= at < calm_from],
             "slowest": slowest(intervals, told["beating"], stalls),
             "includes_snapshot": includes_snapshot,
         },

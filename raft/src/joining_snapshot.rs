@@ -10,10 +10,12 @@ use crate::log::Log;
 use crate::machine::{Machine, Raft};
 use crate::node::Tuning;
 use crate::purge::{KEPT_DIVISOR, bytes_between_snapshots};
-use crate::types::TypeConfig;
 
 /// How long the new node, and any later change of the members, waits for it.
-const BUILT_WITHIN: Duration = Duration::from_secs(15);
+const BUILT_WITHIN: Duration = Duration::from_secs(60);
+
+/// How long they then wait until the first entries are gone.
+const PURGED_WITHIN: Duration = Duration::from_secs(2);
 
 /// It is taken from this part of the log between two snapshots on. That is more than a snapshot leaves of the log, because
 /// openraft sends a snapshot only if the first entries are gone.
@@ -31,19 +33,36 @@ impl JoiningSnapshot {
     pub(crate) async fn take(&self, raft: &Raft) {
         let last = self.machine.snapshot_index();
         let log_bytes = self.log.sizes(|sizes| sizes.after(last));
-        let is_worth_it = log_bytes >= bytes_between_snapshots(&self.machine, &self.tuning) / WORTH_IT_DIVISOR;
-        // A snapshot that cannot be written stops the node.
-        let needed = 4 * (self.machine.snapshot_bytes() + log_bytes);
-        let fits = || self.disk.free_bytes().is_ok_and(|free| free >= needed);
-        if is_worth_it && fits() && raft.trigger().snapshot().await.is_ok() {
-            let is_ready = |now: &openraft::RaftMetrics<TypeConfig>| {
-                now.snapshot.is_some_and(|id| id.index() > last) && now.purged.is_some()
-            };
-            tracing::info!(log_bytes, "taking a snapshot for a new node");
-            let wait = raft.wait(Some(BUILT_WITHIN));
-            let built = wait.metrics(is_ready, "the snapshot is built");
-            // With its usual pauses, the build would take as long as the replay that it saves.
-            let _late = self.machine.snapshots().without_pauses(built).await;
+        let due_bytes = bytes_between_snapshots(&self.machine, &self.tuning);
+        let free_bytes = self.disk.free_bytes().unwrap_or(0);
+        if !is_worth_it(log_bytes, due_bytes, free_bytes) || raft.trigger().snapshot().await.is_err() {
+            return;
         }
+        tracing::info!(log_bytes, "taking a snapshot for a new node");
+        let (build, purge) = (raft.wait(Some(BUILT_WITHIN)), raft.wait(Some(PURGED_WITHIN)));
+        let built = build.metrics(|now| now.snapshot.is_some_and(|id| id.index() > last), "it is built");
+        // With its usual pauses, the build would take as long as the replay that it saves.
+        if self.machine.snapshots().without_pauses(built).await.is_ok() {
+            let _late = purge.metrics(|now| now.purged.is_some(), "entries are purged").await;
+        } else {
+            tracing::warn!("the snapshot is not ready in time; the new node starts from the log");
+        }
+    }
+}
+
+/// A snapshot that cannot be written stops the node, so the disk must have room for several.
+const fn is_worth_it(log_bytes: u64, due_bytes: u64, free_bytes: u64) -> bool {
+    log_bytes >= due_bytes / WORTH_IT_DIVISOR && free_bytes >= 2 * due_bytes + 4 * log_bytes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn it_needs_a_long_log_and_room_on_the_disk() {
+        assert!(is_worth_it(100, 300, 1_000));
+        assert!(!is_worth_it(99, 300, 1_000));
+        assert!(!is_worth_it(100, 300, 999));
     }
 }

@@ -9,6 +9,7 @@ use licensing::id::NodeId;
 use licensing::ledger::Ledger;
 use licensing::outcome::Applied;
 use licensing::time::{At, SessionTime};
+use licensing::version::Feature;
 use openraft::ServerState;
 use openraft::rt::WatchReceiver;
 use tokio::sync::watch;
@@ -28,6 +29,9 @@ const TICK_EVERY: Duration = Duration::from_millis(500);
 
 /// The shortest pause between two ticks while more sessions have expired than one tick may end.
 const TICK_PAUSE_MIN: Duration = Duration::from_millis(1);
+
+/// A pause lasts as long as the tick before it. Before cluster version 4, ticks are larger, and it lasts this many times as long.
+const LARGE_TICK_PAUSE_TIMES: u32 = 3;
 
 /// The leader's side of proposing. It exists on every node and refuses where the node does not lead.
 pub(crate) struct Leadership {
@@ -138,7 +142,9 @@ impl Leadership {
         self.propose(vec![Proposal::by_system(Command::Tick)]).await.ok()?;
         // Without a pause, other requests would wait for all nodes to apply and write the ends. Expired sessions can wait,
         // because those of a license are ended before its seats are counted.
-        let pause = begun.elapsed().clamp(TICK_PAUSE_MIN, TICK_EVERY);
+        let is_small = self.machine.ledger(|ledger| ledger.supports(Feature::EndsInSteps));
+        let times = if is_small { 1 } else { LARGE_TICK_PAUSE_TIMES };
+        let pause = (begun.elapsed() * times).clamp(TICK_PAUSE_MIN, TICK_EVERY);
         self.machine.ledger(Ledger::is_behind).then_some(pause)
     }
 

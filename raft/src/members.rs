@@ -208,11 +208,13 @@ pub(crate) async fn follow_ledger(
     loop {
         due.tick().await;
         let next = || look(&raft, &machine, &peers, handed_over_in)?.next();
-        if matches!(next(), Some(Change::AddLearner(..))) {
+        let mut change = next();
+        if matches!(change, Some(Change::AddLearner(..))) {
             snapshot.take(&raft).await;
+            // The members may have changed in the meantime.
+            change = next();
         }
-        // The members may have changed during a snapshot.
-        let Some(change) = next() else { continue };
+        let Some(change) = change else { continue };
         if matches!(change, Change::HandOver(_)) {
             handed_over_in = Some(raft.metrics().borrow_watched().current_term);
         }

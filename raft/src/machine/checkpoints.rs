@@ -117,18 +117,25 @@ mod tests {
     use std::sync::Arc;
 
     use futures::FutureExt;
-    use licensing::catalogue::CreateCustomer;
+    use licensing::catalogue::{
+        CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlements, HolderPolicy, OfflineMode, PlanTerms,
+    };
     use licensing::command::{Command, Entry, Proposal};
-    use licensing::id::CustomerId;
-    use licensing::time::At;
+    use licensing::id::{
+        CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash,
+    };
+    use licensing::seat::Acquire;
+    use licensing::time::{At, Span};
     use openraft::EntryPayload;
     use storage::MemoryDisk;
 
     use super::*;
     use crate::types::{Batch, LogId, TypeConfig};
 
-    fn apply(machine: &Machine, commands: impl IntoIterator<Item = Command>) {
-        let entry = Entry::at(At::from_ms(1), commands.into_iter().map(Proposal::by_system).collect());
+    const START: At = At::from_ms(1);
+
+    fn apply(machine: &Machine, at: At, commands: impl IntoIterator<Item = Command>) {
+        let entry = Entry::at(at, commands.into_iter().map(Proposal::by_system).collect());
         let leader = openraft::alias::CommittedLeaderIdOf::<TypeConfig>::new(1);
         let id = LogId::new(leader, machine.applied() + 1);
         machine.apply_offline(id, EntryPayload::Normal(Batch(Arc::new(entry))));
@@ -145,7 +152,7 @@ mod tests {
                 reference: None,
             })
         };
-        apply(&machine, (0..count).map(create));
+        apply(&machine, START, (0..count).map(create));
         machine
     }
 
@@ -158,14 +165,78 @@ mod tests {
         assert!(waiting.now_or_never().is_some());
     }
 
+    /// A license of the first customer that ends at this time.
+    fn sell(license: LicenseId, end: At) -> [Command; 3] {
+        let (product, plan) = (ProductId::from_bytes([1; 16]), PlanId::from_bytes([2; 16]));
+        [
+            Command::CreateProduct(CreateProduct {
+                id: product,
+                code: "app".into(),
+                name: "App".into(),
+                key_prefix: "APP".into(),
+                renewal_url: None,
+            }),
+            Command::CreatePlan(CreatePlan {
+                id: plan,
+                product,
+                code: "pro".into(),
+                name: "Pro".into(),
+                terms: PlanTerms {
+                    seats: 1_000,
+                    overage_max: 0,
+                    ttl: Span::from_secs(360),
+                    heartbeat: Span::from_secs(300),
+                    offline: OfflineMode::Lenient,
+                    grace: Span::from_secs(86_400),
+                    ghosts_max: None,
+                    sessions_per_holder_max: 4,
+                    holder: HolderPolicy::Fingerprint,
+                    entitlements: Entitlements::new(),
+                },
+            }),
+            Command::CreateLicense(CreateLicense {
+                id: license,
+                plan,
+                customer: CustomerId::from_bytes([0; 16]),
+                key: SecretHash::from_bytes([5; 32]),
+                key_hint: "ABCDE".into(),
+                seats: None,
+                starts_at: None,
+                expires_at: Some(end),
+                entitlements: Entitlements::new(),
+            }),
+        ]
+    }
+
     #[tokio::test]
-    async fn fewer_rows_are_many_until_a_tick_has_ended_the_backlog() {
+    async fn fewer_rows_are_many_while_ticks_end_a_backlog() {
+        let (license, end) = (LicenseId::from_bytes([4; 16]), At::from_ms(60_000));
+        let acquire = |holder: u8| {
+            Command::Acquire(Acquire {
+                license,
+                session: SessionHash::from_bytes([holder; 32]),
+                by_fingerprint: HolderKey::from_bytes([holder; 16]),
+                by_instance: None,
+                fingerprint: FingerprintHash::from_bytes([holder; 32]),
+                replaces: None,
+                client: None,
+            })
+        };
         let machine = with_changed_rows(BACKLOG_ROWS_MAX).await;
-        assert!(!machine.has_many_changes());
-        machine.state().has_backlog = true;
-        apply(&machine, [Command::RestartTurns]);
-        assert!(machine.has_many_changes());
-        apply(&machine, [Command::Tick]);
-        assert!(!machine.has_many_changes());
+        apply(
+            &machine,
+            START,
+            sell(license, end).into_iter().chain((0..250).map(acquire)),
+        );
+        let heartbeat = || Command::Heartbeat { sessions: Vec::new() };
+        for (command, are_many) in [
+            (heartbeat(), false),
+            (Command::Tick, true),
+            (heartbeat(), true),
+            (Command::Tick, false),
+        ] {
+            apply(&machine, end, [command]);
+            assert_eq!(machine.has_many_changes(), are_many);
+        }
     }
 }
