@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use openraft::{Config, SnapshotPolicy};
 
-use super::StartError;
 use crate::discovery::Discovery;
 use crate::identity::Identity;
 
@@ -59,7 +58,7 @@ pub struct NodeConfig {
     pub discovery: Discovery,
 }
 
-pub(super) fn engine(tuning: &Tuning) -> Result<Arc<Config>, StartError> {
+pub(super) fn engine(tuning: &Tuning) -> Result<Arc<Config>, String> {
     let ms = |span: Duration| u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
     let config = Config {
         cluster_name: "usher".to_owned(),
@@ -79,10 +78,7 @@ pub(super) fn engine(tuning: &Tuning) -> Result<Arc<Config>, StartError> {
         enable_leader_restore: Some(false),
         ..Config::default()
     };
-    config
-        .validate()
-        .map(Arc::new)
-        .map_err(|error| StartError::Raft(error.to_string()))
+    config.validate().map(Arc::new).map_err(|error| error.to_string())
 }
 
 #[cfg(test)]

@@ -125,7 +125,7 @@ impl Node {
         let network = Network(Arc::clone(&peers), machine.clone());
         let raft = Box::pin(Raft::new(
             me.get(),
-            engine(&config.tuning)?,
+            engine(&config.tuning).map_err(StartError::Raft)?,
             network,
             log.clone(),
             machine.clone(),
