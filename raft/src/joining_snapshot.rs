@@ -39,8 +39,8 @@ impl JoiningSnapshot {
             return;
         }
         tracing::info!(log_bytes, "taking a snapshot for a new node");
-        let (build, purge) = (raft.wait(Some(BUILT_WITHIN)), raft.wait(Some(PURGED_WITHIN)));
-        let built = build.metrics(|now| now.snapshot.is_some_and(|id| id.index() > last), "it is built");
+        let (snapshot, purge) = (raft.wait(Some(BUILT_WITHIN)), raft.wait(Some(PURGED_WITHIN)));
+        let built = snapshot.metrics(|now| now.snapshot.is_some_and(|id| id.index() > last), "it is built");
         // With its usual pauses, the build would take as long as the replay that it saves.
         if self.machine.snapshots().without_pauses(built).await.is_ok() {
             let _late = purge.metrics(|now| now.purged.is_some(), "entries are purged").await;
