@@ -137,7 +137,7 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
         print("warning: the leader reports no snapshot in the measured intervals", file=sys.stderr)
     return {
         "sessions": told["sessions"],
-        "acquired_per_second": told["acquiring"]["rate"],
+        "calls_per_second_while_acquiring": told["acquiring"]["rate"],
         "resident_bytes": [process["resident_bytes"] for process in before if process["process"] != "load"],
         "restart_seconds": statistics.median(restarts),
         "each_restart_seconds": restarts,

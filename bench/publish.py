@@ -94,7 +94,8 @@ def many_rows(many: Json) -> Iterator[Row]:
     snapshot = ", with a snapshot among them" if beats["includes_snapshot"] else ""
     yield (
         f"{live['sessions']:,} live sessions with machine marks and host names",
-        f"{memory(many)}; acquired at {number(live['acquired_per_second'])} per second, by clients on all nodes",
+        f"{memory(many)}; {number(live['calls_per_second_while_acquiring'])} acquires and heartbeats per second "
+        "while clients on all nodes acquire them",
     )
     yield (
         "Their heartbeats, every 300 s",
@@ -104,7 +105,8 @@ def many_rows(many: Json) -> Iterator[Row]:
     )
     yield (
         "Restart of one of these nodes",
-        f"ready after {number(live['restart_seconds'])} s; after the loss of its disk {number(live['empty_node_whole_seconds'])} s",
+        f"ready after {number(live['restart_seconds'])} s; after the loss of its disk {number(live['empty_node_whole_seconds'])} s, "
+        f"with a p99 of up to {number(max(beats['each_during_recovery']))} ms in the meantime",
     )
     yield "Heartbeats in batches, without tokens", f"{number(ends['beats_per_second'])} per second"
     yield (
