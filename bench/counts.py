@@ -77,7 +77,7 @@ def prepared(usher: Path) -> Iterator[Origin]:
 def under_valgrind(origin: Origin, *options: str) -> Iterator[Node]:
     """A node with one runtime thread. The tool writes its files into the node's home."""
     with Node(origin.node.usher, Path(tempfile.mkdtemp(dir=origin.node.home)), tls=False) as node:
-        shutil.copytree(origin.node.data, node.data)
+        shutil.copytree(origin.node.data, node.data, ignore=shutil.ignore_patterns("*.sock"))
         node.wrapper = [*WITHOUT_PRCTL, "valgrind", "--quiet", "--fair-sched=yes", *options]
         node.environment["TOKIO_WORKER_THREADS"] = "1"
         node.start()
