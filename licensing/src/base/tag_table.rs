@@ -1,0 +1,142 @@
+//! A hash table whose keys, called tags, are hashes already.
+//!
+//! It grows by a third and stores tags and values apart. A million numbers take 15 to 20 MB, and 35 MB in a `HashMap`.
+
+use std::num::NonZeroU32;
+
+pub(crate) type Tag = NonZeroU32;
+
+const SLOTS_MIN: usize = 16;
+
+/// Linear probing: no slot is free between an entry and the home slot of its tag.
+#[derive(Debug, Clone)]
+pub(crate) struct TagTable<V> {
+    /// At least a fifth are free.
+    tags: Vec<Option<Tag>>,
+    /// The value of a free slot means nothing.
+    values: Vec<V>,
+    len: usize,
+}
+
+impl<V: Copy> TagTable<V> {
+    pub(crate) const EMPTY: Self = Self {
+        tags: Vec::new(),
+        values: Vec::new(),
+        len: 0,
+    };
+
+    /// An empty table that this many entries fill to three fifths. `filler` is any value.
+    pub(crate) fn for_entries(count: usize, filler: V) -> Self {
+        let slots = (count * 5 / 3).max(SLOTS_MIN);
+        Self {
+            tags: vec![None; slots],
+            values: vec![filler; slots],
+            len: 0,
+        }
+    }
+
+    pub(crate) fn get(&self, tag: Tag) -> Option<V> {
+        self.find(tag).ok().map(|slot| self.values[slot])
+    }
+
+    /// The order depends on the table's history, so no result may depend on it.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (Tag, V)> {
+        let slots = self.tags.iter().zip(&self.values);
+        slots.filter_map(|(tag, value)| Some(((*tag)?, *value)))
+    }
+
+    /// Returns the value that the tag had.
+    pub(crate) fn insert(&mut self, tag: Tag, value: V) -> Option<V> {
+        if self.len >= self.tags.len() * 4 / 5 {
+            self.resize(value);
+        }
+        match self.find(tag) {
+            Ok(slot) => Some(std::mem::replace(&mut self.values[slot], value)),
+            Err(free) => {
+                (self.tags[free], self.values[free]) = (Some(tag), value);
+                self.len += 1;
+                None
+            }
+        }
+    }
+
+    pub(crate) fn remove(&mut self, tag: Tag) {
+        let Ok(mut gap) = self.find(tag) else { return };
+        let mut slot = self.after(gap);
+        while let Some(later) = self.tags[slot] {
+            let is_cut_off = slot.wrapping_sub(self.home(later)) >= slot.wrapping_sub(gap);
+            if is_cut_off {
+                (self.tags[gap], self.values[gap]) = (Some(later), self.values[slot]);
+                gap = slot;
+            }
+            slot = self.after(slot);
+        }
+        self.tags[gap] = None;
+        self.len -= 1;
+        if self.len * 3 + SLOTS_MIN < self.tags.len() {
+            self.resize(self.values[0]);
+        }
+    }
+
+    fn resize(&mut self, filler: V) {
+        let resized = Self::for_entries(self.len, filler);
+        for (tag, value) in std::mem::replace(self, resized).iter() {
+            self.insert(tag, value);
+        }
+    }
+
+    /// The slot of a tag, or the one that it would get.
+    fn find(&self, tag: Tag) -> Result<usize, usize> {
+        let mut slot = self.home(tag);
+        while let Some(Some(other)) = self.tags.get(slot) {
+            if *other == tag {
+                return Ok(slot);
+            }
+            slot = self.after(slot);
+        }
+        Err(slot)
+    }
+
+    fn home(&self, tag: Tag) -> usize {
+        ((u64::from(tag.get()) * self.tags.len() as u64) >> 32) as usize
+    }
+
+    const fn after(&self, slot: usize) -> usize {
+        if slot + 1 == self.tags.len() { 0 } else { slot + 1 }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #![proptest_config(ProptestConfig::with_cases(64))]
+
+        /// With a small spread, all tags have the last slot as their home.
+        #[test]
+        fn it_behaves_like_a_tree_and_its_size_follows_its_entries(
+            spread in prop::sample::select(&[1, 1 << 22, 1 << 24][..]),
+            runs in prop::collection::vec((any::<bool>(), prop::collection::vec(0..256_u32, 0..400)), 1..8),
+        ) {
+            let (mut table, mut tree) = (TagTable::EMPTY, BTreeMap::new());
+            for (adds, numbers) in runs {
+                for (value, number) in numbers.into_iter().enumerate() {
+                    let tag = Tag::new(u32::MAX - number * spread).unwrap();
+                    if adds {
+                        prop_assert_eq!(table.insert(tag, value), tree.insert(tag, value));
+                    } else {
+                        prop_assert_eq!(table.get(tag), tree.remove(&tag));
+                        table.remove(tag);
+                    }
+                }
+                prop_assert_eq!(&table.iter().collect::<BTreeMap<_, _>>(), &tree);
+                prop_assert!(table.tags.len() <= tree.len() * 3 + SLOTS_MIN);
+            }
+        }
+    }
+}
