@@ -1,9 +1,11 @@
 //! What a client reports about itself.
 
+use std::fmt;
 use std::sync::Arc;
 
+use serde::de::Visitor;
 use serde::ser::SerializeStruct;
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::footprint::text_bytes;
 
@@ -11,17 +13,50 @@ use crate::footprint::text_bytes;
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ClientInfo {
     /// The instance, if several run on the machine.
+    #[serde(default, deserialize_with = "text")]
     pub instance: Option<Arc<str>>,
     /// Its host's name.
+    #[serde(default, deserialize_with = "text")]
     pub hostname: Option<Arc<str>>,
     /// The application's name.
+    #[serde(default, deserialize_with = "text")]
     pub app: Option<Arc<str>>,
     /// The application's version.
+    #[serde(default, deserialize_with = "text")]
     pub version: Option<Arc<str>>,
     /// The operating system.
+    #[serde(default, deserialize_with = "text")]
     pub os: Option<Arc<str>>,
     /// The SDK and its version.
+    #[serde(default, deserialize_with = "text")]
     pub sdk: Option<Arc<str>>,
+}
+
+/// Decodes a text with one allocation. By default, serde makes a `String` first.
+fn text<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Arc<str>>, D::Error> {
+    struct Text;
+
+    impl<'de> Visitor<'de> for Text {
+        type Value = Option<Arc<str>>;
+
+        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+            f.write_str("a string")
+        }
+
+        fn visit_none<E>(self) -> Result<Self::Value, E> {
+            Ok(None)
+        }
+
+        fn visit_some<D: Deserializer<'de>>(self, from: D) -> Result<Self::Value, D::Error> {
+            from.deserialize_str(self)
+        }
+
+        fn visit_str<E>(self, text: &str) -> Result<Self::Value, E> {
+            Ok(Some(text.into()))
+        }
+    }
+
+    from.deserialize_option(Text)
 }
 
 impl ClientInfo {
