@@ -19,10 +19,11 @@ mod freeing;
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub mod fuzzing;
+mod gathered;
 mod identity;
 mod io_threads;
 pub mod log;
-mod lost_sync;
+pub mod lost_sync;
 mod memory;
 pub mod notes;
 pub mod snapshot;

@@ -25,7 +25,7 @@ const BYTES_MAX: u64 = 4096;
 /// # Errors
 ///
 /// [`Error::LostSync`].
-pub(crate) fn check(disk: &dyn Disk) -> Result<(), Error> {
+pub fn check(disk: &dyn Disk) -> Result<(), Error> {
     let names = disk.list().context(PREFIX, "look for")?;
     for name in names {
         let Some(noted) = name.strip_prefix(PREFIX) else {

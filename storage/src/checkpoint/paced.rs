@@ -10,8 +10,9 @@ use crate::disk::File;
 
 const PIECE_BYTES: usize = 256 << 10;
 
-/// The rest of a larger write is synced at once, so that a slow disk can install a snapshot in time.
-const PIECES_MAX: usize = 64;
+/// After this many bytes, the pieces are large, so that a disk with slow syncs can install a snapshot in time.
+const SMALL_PIECES_UNTIL: usize = 16 << 20;
+const LARGE_PIECE_BYTES: usize = 4 << 20;
 
 /// A file that syncs after each piece.
 #[derive(Debug)]
@@ -42,8 +43,12 @@ impl File for Paced {
     fn write_at(&self, offset: u64, data: &[u8]) -> io::Result<()> {
         self.file.write_at(offset, data)?;
         let before = self.written.fetch_add(data.len(), Relaxed);
-        let pieces = |bytes: usize| (bytes / PIECE_BYTES).min(PIECES_MAX);
-        if pieces(before + data.len()) > pieces(before) {
+        let piece = if before < SMALL_PIECES_UNTIL {
+            PIECE_BYTES
+        } else {
+            LARGE_PIECE_BYTES
+        };
+        if (before + data.len()) / piece > before / piece {
             self.file.sync()?;
         }
         Ok(())
@@ -90,9 +95,9 @@ mod tests {
     }
 
     #[test]
-    fn a_limited_number_of_pieces_is_synced_and_each_failure_is_reported() {
+    fn small_and_then_large_pieces_are_synced_and_each_failure_is_reported() {
         let file = Paced::new(Box::new(Failing));
-        for (pages, syncs) in [(63, 0), (63, 0), (64, 1), (10_000, PIECES_MAX), (200, 3)] {
+        for (pages, syncs) in [(63, 0), (63, 0), (64, 1), (10_240, 64 + 6), (200, 3)] {
             let failed = (0..pages).filter(|_| file.write_at(0, &[0; 4_096]).is_err());
             assert_eq!(failed.count(), syncs, "{pages} pages");
             assert!(file.sync().is_err());

@@ -21,6 +21,7 @@ use super::wrapped_rows::WrappedRows;
 use super::{audit, audit_index, audit_leaves, dropping, runs, unfinished_sessions, usage};
 use crate::disk::{Backend, File, guarded};
 use crate::error::{Context, Error};
+use crate::gathered::Gathered;
 
 /// The ledger is in memory already. This cache is for the pages above the changed rows.
 const CACHE_BYTES: usize = 32 << 20;
@@ -52,7 +53,7 @@ impl StateTables {
         let db = Database::builder()
             .set_cache_size(CACHE_BYTES)
             .set_check_integrity_on_open(is_checked)
-            .create_with_backend(Backend(Box::new(Paced::new(file))))
+            .create_with_backend(Backend(Box::new(Gathered::new(Box::new(Paced::new(file))))))
             .context(FILE, "open")?;
         let tables = Self { db: Some(db) };
         tables.transact(|tx| {

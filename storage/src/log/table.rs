@@ -13,6 +13,7 @@ use redb::{
 use crate::codec::{self, Kind};
 use crate::disk::{Backend, File};
 use crate::error::{Context, Error};
+use crate::gathered::Gathered;
 
 pub(crate) const FILE: &str = "raft-log.redb";
 
@@ -109,7 +110,7 @@ impl Tables {
         let db = Database::builder()
             .set_cache_size(CACHE_BYTES)
             .set_check_integrity_on_open(true)
-            .create_with_backend(Backend(file))
+            .create_with_backend(Backend(Box::new(Gathered::new(file))))
             .context(FILE, "open")?;
         let log = Self { db };
         log.create_tables()?;
