@@ -77,18 +77,8 @@ impl std::fmt::Debug for Machine {
 impl Machine {
     /// Loads the last checkpoint, or creates an empty ledger.
     pub(crate) async fn open(disk: Arc<dyn Disk>) -> Result<Self, storage::Error> {
-        Self::load(Self::open_files(disk).await?).await
-    }
-
-    /// The first part of [`open`](Self::open): checks and repairs the files.
-    pub(crate) async fn open_files(disk: Arc<dyn Disk>) -> Result<(StateFile, Snapshots), storage::Error> {
         let file = StateFile::open(Arc::clone(&disk)).await?;
         let snapshots = Snapshots::open(disk, &file).await?;
-        Ok((file, snapshots))
-    }
-
-    /// Builds the ledger in memory from the opened files.
-    pub(crate) async fn load((file, snapshots): (StateFile, Snapshots)) -> Result<Self, storage::Error> {
         let state = match file.load().await? {
             Some(loaded) => State::of(loaded).map_err(|error| damaged("the state file", &error))?,
             None => State::default(),

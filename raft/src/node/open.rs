@@ -39,11 +39,11 @@ pub async fn prepare(disk: Arc<dyn Disk>) -> Result<(), PrepareError> {
     Ok(())
 }
 
-/// Opens the log while the ledger loads, even if that fails. The state file is opened first, so that only one thread
-/// removes an old record of a failed sync.
+/// Opens the log while the state file is checked and loaded, even if that fails.
 pub(super) async fn open(disk: &Arc<dyn Disk>) -> Result<(Machine, Log), storage::Error> {
-    let files = Machine::open_files(Arc::clone(disk)).await?;
-    let (machine, log) = join(Machine::load(files), Log::open(Arc::clone(disk))).await;
+    // Otherwise two threads would remove the record of an earlier boot.
+    storage::lost_sync::check(&**disk)?;
+    let (machine, log) = join(Machine::open(Arc::clone(disk)), Log::open(Arc::clone(disk))).await;
     Ok((machine?, log?))
 }
 
