@@ -233,7 +233,7 @@ fn a_tick_ends_fewer_sessions_than_a_command() {
         world.session(acquire(machine, machine, Vec::new()));
     }
     world.wait(terms(150).ttl);
-    for left in [86, 22, 0] {
+    for left in [110, 70, 30, 0] {
         world.apply_as(Actor::System, Command::Tick);
         assert_eq!(world.ledger.sessions_of(LICENSE, None).count(), left);
     }

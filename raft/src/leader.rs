@@ -30,7 +30,10 @@ const TICK_EVERY: Duration = Duration::from_millis(500);
 /// The shortest pause between two ticks while more sessions have expired than one tick may end.
 const TICK_PAUSE_MIN: Duration = Duration::from_millis(1);
 
-/// A pause lasts as long as the tick before it. Before cluster version 4, ticks are larger, and it lasts this many times as long.
+/// A pause lasts as long as the tick before it, up to this. A slower tick has mostly waited for disks and the network.
+const TICK_PAUSE_MAX: Duration = Duration::from_millis(3);
+
+/// Before cluster version 4, ticks are larger, and a pause lasts this many times as long.
 const LARGE_TICK_PAUSE_TIMES: u32 = 3;
 
 /// The leader's side of proposing. It exists on every node and refuses where the node does not lead.
@@ -143,8 +146,11 @@ impl Leadership {
         // Without a pause, other requests would wait for all nodes to apply and write the ends. Expired sessions can wait,
         // because those of a license are ended before its seats are counted.
         let is_small = self.machine.ledger(|ledger| ledger.supports(Feature::EndsInSteps));
-        let times = if is_small { 1 } else { LARGE_TICK_PAUSE_TIMES };
-        let pause = (begun.elapsed() * times).clamp(TICK_PAUSE_MIN, TICK_EVERY);
+        let pause = if is_small {
+            begun.elapsed().clamp(TICK_PAUSE_MIN, TICK_PAUSE_MAX)
+        } else {
+            (begun.elapsed() * LARGE_TICK_PAUSE_TIMES).clamp(TICK_PAUSE_MIN, TICK_EVERY)
+        };
         self.machine.ledger(Ledger::is_behind).then_some(pause)
     }
 

@@ -31,7 +31,7 @@ enum Kind {
 }
 
 /// What a tick ends of each group. Hundreds of ticks can follow each other, so each is shorter than a single command may be.
-const ENDED_PER_TICK_MAX: usize = 64;
+const ENDED_PER_TICK_MAX: usize = 40;
 
 /// The order of a tick. Both orders decide the order of the audit log, so they never change.
 const TICK: [&[Kind]; 5] = [
