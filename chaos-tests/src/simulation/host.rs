@@ -193,6 +193,8 @@ pub(super) async fn power_on(name: String, machines: Machines, setting: Setting)
     let snapshot_entries_max = *setting.world.one_of(&[200, 5_000]);
     let tuning = Tuning {
         snapshot_entries: 20 + setting.world.below(snapshot_entries_max),
+        // Small enough that some new nodes get a snapshot of their own.
+        snapshot_bytes: 256 << 10,
         ..setting.tuning
     };
     let setting = Setting { tuning, ..setting };
