@@ -244,7 +244,9 @@ impl Client {
             if left.is_zero() {
                 break;
             }
-            let hangs_after = call.takes.unwrap_or(HANGS_AFTER);
+            // A short timeout must leave time for the next node.
+            let usual = if left > HANGS_AFTER { HANGS_AFTER } else { left / 2 };
+            let hangs_after = call.takes.unwrap_or(usual);
             let within = if step + 1 < count { left.min(hangs_after) } else { left };
             let at = (first + step) % count;
             let url = &self.urls[at];

@@ -60,6 +60,14 @@ fn the_last_server_gets_the_remaining_time_to_connect() {
     );
 }
 
+#[test]
+fn a_server_that_hangs_leaves_some_of_a_short_timeout_to_the_next() {
+    let ((_first, first), (listener, next)) = (silent(), silent());
+    std::thread::spawn(move || answer(listener.accept().unwrap().0, "418 Teapot"));
+    let ended = usher(&format!("license list --timeout 4s --url http://{first},http://{next}")).expect_code(1);
+    assert!(ended.err.contains("HTTP 418"), "{}", ended.err);
+}
+
 /// Starts a server with a certificate like that of `openssl req -x509`. Returns its address and the certificate.
 fn self_signed(name: &str, last_year: i32) -> (SocketAddr, String) {
     let mut params = CertificateParams::new([name.to_owned()]).unwrap();
@@ -115,13 +123,18 @@ fn a_system_without_certificates_uses_plain_http_and_trusts_no_server() {
     for (create, call) in [
         ("webhook create", "webhook test"),
         (
-            "identity-provider create Acme --kind oidc --client-id acme --issuer",
+            "identity-provider create NAME --kind oidc --client-id acme --issuer",
             "identity-provider check",
         ),
     ] {
-        let created = run(&format!("{create} http://{plain} -o json")).expect_code(0).json();
-        let Ended { out, err, .. } = run(&format!("{call} {}", created["id"].as_str().unwrap()));
-        assert!(format!("{out}{err}").contains(" 418"), "{out}{err}");
+        for (scheme, expected) in [("http", " 418"), ("https", "install the package ca-certificates")] {
+            let create = create.replace("NAME", scheme);
+            let created = run(&format!("{create} {scheme}://{plain} -o json"))
+                .expect_code(0)
+                .json();
+            let Ended { out, err, .. } = run(&format!("{call} {}", created["id"].as_str().unwrap()));
+            assert!(format!("{out}{err}").contains(expected), "{out}{err}");
+        }
     }
     let (secured, _) = self_signed("127.0.0.1", 2999);
     let ended = run(&format!("license list --url https://{secured}")).expect_code(1);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::usher::{Dev, post};
+use crate::usher::{Dev, directory, post, shown};
 
 #[test]
 fn a_limited_customer_is_named_and_its_counted_refusals_are_shown() {
@@ -59,4 +59,26 @@ fn the_trials_of_a_flood_are_deleted_and_earlier_ones_and_paid_computers_stay() 
         start("flooding-one");
         assert_eq!(computers().len(), left.max(2), "a deleted trial can begin again");
     }
+}
+
+#[test]
+fn ending_sessions_explains_a_count_above_zero() {
+    const REQUEST: &str = "borrow_eyJoYXJkd2FyZV9pZCI6ImxhcHRvcCIsInJldHVybl9oYXNoIjoiQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFB\
+                           QUFBQUFBQUFBQUFBQUFBQUFBQSJ98evpdg";
+    let (dev, folder) = (Dev::start(), directory());
+    let licenses = dev.usher("license list -o json").json();
+    let id = licenses["items"][0]["id"].as_str().unwrap();
+    let run = |verb: &str| dev.usher(&format!("license {verb} {id}")).expect_code(0).err;
+    let explains = |verb: &str| run(verb).contains("still counted");
+    dev.acquire("desktop");
+    assert!(!explains("end-sessions"));
+
+    let request = shown(&folder.path().join("request"));
+    std::fs::write(&request, REQUEST).unwrap();
+    run("update --entitlement usher.borrow_days=7");
+    run(&format!("borrow --request {request} --until 1d --out {request}.loan"));
+    assert_eq!(
+        ["end-sessions", "rotate-key --end-sessions", "rotate-key"].map(explains),
+        [true, true, false]
+    );
 }

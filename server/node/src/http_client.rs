@@ -301,9 +301,21 @@ pub fn no_answer(address: &Address, error: &reqwest::Error) -> CallFailed {
     let why = if error.is_timeout() {
         "no response within 8 s".to_owned()
     } else {
-        cause.to_string()
+        explained(cause)
     };
     CallFailed::NoAnswer { url: url(address), why }
+}
+
+/// Why no HTTPS call works on a minimal system.
+pub const NO_AUTHORITIES: &str =
+    "this node has no CA certificates; install the package ca-certificates, or name a file in SSL_CERT_FILE";
+
+/// The cause of a failed call, with a remedy if the cause is on this node.
+pub fn explained(cause: &dyn std::error::Error) -> String {
+    match cause.to_string() {
+        text if text.contains("No CA certificates") => NO_AUTHORITIES.to_owned(),
+        text => text,
+    }
 }
 
 /// Where an answer redirects to, if it is a redirect.

@@ -393,7 +393,13 @@ impl Noun {
             Verb::Unassign(address) => return address.unassign(&client, output).await,
             Verb::Create(create) => return show_key(&client, output, create.mail_key, create.send(&client)).await,
             Verb::RotateKey(rotate) => {
-                let rotated = async { Ok(act(&rotate.which, "rotate-key", rotate.body(&client).await?).await?) };
+                let rotated = async {
+                    let license = act(&rotate.which, "rotate-key", rotate.body(&client).await?).await?;
+                    if rotate.end_sessions {
+                        explain_count(&license);
+                    }
+                    Ok(license)
+                };
                 return show_key(&client, output, rotate.mail_key, rotated).await;
             }
             Verb::Show(which) => KIND.get(&client, &which.license).await?,
@@ -403,7 +409,7 @@ impl Noun {
             Verb::ExtraSeats(extra) => act(&extra.which, "extra-seats", extra.body(&client).await?).await?,
             Verb::EndExtraSeats(which) => act(&which, "end-extra-seats", json!({})).await?,
             Verb::EndPreviousKey(which) => act(&which, "end-previous-key", json!({})).await?,
-            Verb::EndSessions(which) => act(&which, "end-sessions", json!({})).await?,
+            Verb::EndSessions(which) => act(&which, "end-sessions", json!({})).await.inspect(explain_count)?,
             Verb::Reinstate(which) => act(&which, "reinstate", json!({})).await?,
             Verb::Extend(extend) => extend.send(&client).await?,
             Verb::Move { which, customer } => {
@@ -444,6 +450,17 @@ async fn show_key(
 const KEY_ONCE: &str = "\nSave the license key now: it is not stored and cannot be shown again.\n";
 
 /// Printed after a move.
+/// Says why a license has sessions after they were ended.
+fn explain_count(license: &Value) {
+    if license["seats"]["sessions"].as_u64().is_some_and(|count| count > 0) {
+        remark(&format!(
+            "Some sessions are still counted: loans, new sessions, or ended ones that the server is still removing. \
+             For the current count, run `usher license show {}`.",
+            text(license, "/id")
+        ));
+    }
+}
+
 const KEY_STAYS: &str = "Its key still works; `usher license rotate-key --end-sessions` replaces it.";
 const RULES_STAY: &str = "Warning: the rules of the former customer still apply, and may refuse the new one. See `usher license rules list`.";
 

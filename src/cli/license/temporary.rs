@@ -40,7 +40,7 @@ pub(super) struct RotateKey {
 
     /// Also end all live sessions and activations except trials, because the key has leaked
     #[arg(long, conflicts_with = "old_key_until")]
-    end_sessions: bool,
+    pub(super) end_sessions: bool,
 
     /// Also mail the new key to the customer
     #[arg(long)]

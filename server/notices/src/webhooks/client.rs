@@ -8,7 +8,7 @@ use reqwest::header::{CONTENT_TYPE, RETRY_AFTER};
 use reqwest::redirect::Policy;
 use reqwest::{Client, ClientBuilder, Proxy, Response};
 use tokio::sync::OnceCell;
-use usher_node::http_client::{builder_for, redirect_target, shortened};
+use usher_node::http_client::{builder_for, explained, redirect_target, shortened};
 use usher_node::networks::Networks;
 use usher_node::outbox::Worker;
 
@@ -53,7 +53,7 @@ impl Clients {
                 },
             ),
             // The outer errors contain the URL.
-            Err(error) => (None, None, error.root_cause().to_string()),
+            Err(error) => (None, None, explained(error.root_cause())),
         };
         Attempt {
             at: worker.now(),

@@ -6,7 +6,7 @@ use serde::Serialize;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::InPath;
 use usher_api::http::problem::ApiError;
-use usher_node::http_client::CallFailed;
+use usher_node::http_client::{CallFailed, NO_AUTHORITIES};
 use utoipa::ToSchema;
 
 use super::identity_providers::named;
@@ -41,6 +41,7 @@ pub(crate) async fn check_identity_provider(
 
 fn advice(failed: &CallFailed) -> &'static str {
     match failed {
+        CallFailed::NoAnswer { why, .. } if why == NO_AUTHORITIES => "Do this on every node.",
         CallFailed::NoAnswer { why, .. } if why.contains("UnknownIssuer") => {
             "If a company CA signed its certificate, add that CA to the system's certificates on every node, or name a file \
              with it in SSL_CERT_FILE."
