@@ -1,12 +1,10 @@
 //! Finds rows by a hash that they contain, without a second copy of each hash.
-//!
-//! A search reads about one line of memory. Clients cannot crowd a table, because the hashes come from keyed ones.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use crate::packed::Packed;
-use crate::tag_table::{Tag, TagTable};
+use crate::tag_table::{SPREAD, Tag, TagTable};
 
 /// A table is copied when it grows, while the ledger is locked. So there are many small ones.
 const TABLES: u8 = 64;
@@ -31,7 +29,7 @@ impl Place {
     fn of(hash: &[u8]) -> Self {
         // The product also spreads the counters that tests use as hashes.
         let start = u64::from_be_bytes(std::array::from_fn(|at| hash[at]));
-        let mixed = (start ^ (start >> 32)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        let mixed = (start ^ (start >> 32)).wrapping_mul(SPREAD);
         Self {
             table: mixed.to_be_bytes()[4] % TABLES,
             tag: Tag::new((mixed >> 32) as u32).unwrap_or(Tag::MIN),
@@ -64,7 +62,7 @@ impl<K: Copy + Ord> ByHash<K> {
         let mut index = Self::default();
         for group in groups {
             if let Some(&(place, key)) = group.first() {
-                *index.table_mut(place) = TagTable::for_entries(group.len(), key);
+                *index.table_mut(place) = TagTable::for_tags(group.iter().map(|(place, _)| place.tag), key);
             }
             for (place, key) in group {
                 index.insert_at(place, key);

@@ -6,6 +6,9 @@ use std::num::NonZeroU32;
 
 pub(crate) type Tag = NonZeroU32;
 
+/// 2^64 divided by the golden ratio. The high bits of a product with it depend on all bits of the other number.
+pub(crate) const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
+
 const SLOTS_MIN: usize = 16;
 
 /// Linear probing: no slot is free between an entry and the home slot of its tag.
@@ -16,22 +19,32 @@ pub(crate) struct TagTable<V> {
     /// The value of a free slot means nothing.
     values: Vec<V>,
     len: usize,
+    /// Decides the home slots. It is made from all tags at each resize, so nobody can collect tags that crowd one region.
+    factor: u64,
 }
 
 impl<V: Copy> TagTable<V> {
     pub(crate) const EMPTY: Self = Self {
         tags: Vec::new(),
         values: Vec::new(),
+        factor: SPREAD,
         len: 0,
     };
 
-    /// An empty table that this many entries fill to three fifths. `filler` is any value.
-    pub(crate) fn for_entries(count: usize, filler: V) -> Self {
+    /// An empty table that these tags would fill to three fifths. `filler` is any value.
+    pub(crate) fn for_tags(tags: impl Iterator<Item = Tag>, filler: V) -> Self {
+        let (count, factor) = tags.fold((0, SPREAD), |(count, factor), tag| {
+            (
+                count + 1,
+                (factor.rotate_left(23) ^ u64::from(tag.get())).wrapping_mul(SPREAD),
+            )
+        });
         let slots = (count * 5 / 3).max(SLOTS_MIN);
         Self {
             tags: vec![None; slots],
             values: vec![filler; slots],
             len: 0,
+            factor,
         }
     }
 
@@ -79,7 +92,7 @@ impl<V: Copy> TagTable<V> {
     }
 
     fn resize(&mut self, filler: V) {
-        let resized = Self::for_entries(self.len, filler);
+        let resized = Self::for_tags(self.iter().map(|(tag, _)| tag), filler);
         for (tag, value) in std::mem::replace(self, resized).iter() {
             self.insert(tag, value);
         }
@@ -98,7 +111,8 @@ impl<V: Copy> TagTable<V> {
     }
 
     fn home(&self, tag: Tag) -> usize {
-        ((u64::from(tag.get()) * self.tags.len() as u64) >> 32) as usize
+        let fraction = u64::from(tag.get()).wrapping_mul(self.factor) >> 32;
+        ((fraction * self.tags.len() as u64) >> 32) as usize
     }
 
     const fn after(&self, slot: usize) -> usize {
@@ -114,19 +128,30 @@ mod tests {
 
     use super::*;
 
+    #[test]
+    fn tags_that_crowd_one_table_do_not_crowd_the_next() {
+        let tags = || (1..60_000_u32).filter_map(|number| Tag::new(number * number));
+        let mut table = TagTable::for_tags(tags().take(1_000), ());
+        for tag in tags().filter(|tag| table.home(*tag) < 30).collect::<Vec<_>>() {
+            table.insert(tag, ());
+        }
+        let longest_run = |table: &TagTable<()>| table.tags.split(Option::is_none).map(<[_]>::len).max();
+        assert!(longest_run(&table) > Some(900));
+        table.resize(());
+        assert!(longest_run(&table) < Some(150));
+    }
+
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(64))]
 
-        /// With a small spread, all tags have the last slot as their home.
         #[test]
         fn it_behaves_like_a_tree_and_its_size_follows_its_entries(
-            spread in prop::sample::select(&[1, 1 << 22, 1 << 24][..]),
             runs in prop::collection::vec((any::<bool>(), prop::collection::vec(0..256_u32, 0..400)), 1..8),
         ) {
             let (mut table, mut tree) = (TagTable::EMPTY, BTreeMap::new());
             for (adds, numbers) in runs {
                 for (value, number) in numbers.into_iter().enumerate() {
-                    let tag = Tag::new(u32::MAX - number * spread).unwrap();
+                    let tag = Tag::new(number.pow(3) + 1).unwrap();
                     if adds {
                         prop_assert_eq!(table.insert(tag, value), tree.insert(tag, value));
                     } else {
