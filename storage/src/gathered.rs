@@ -1,6 +1,6 @@
 //! Writes redb's pages in the order of the file, and neighbours together.
 //!
-//! redb writes each page by itself, in the order of a hash table. That costs a system call for each page, and scatters the
+//! redb writes each page separately, in the order of a hash table. That costs a system call for each page, and scatters the
 //! file over the disk. A write is durable only after a sync, so it may wait in memory until then.
 
 use std::collections::BTreeMap;
@@ -13,7 +13,7 @@ use crate::disk::File;
 const WAITING_BYTES_MAX: usize = 8 << 20;
 
 /// Neighbours are joined up to this length.
-const RUN_BYTES: usize = 256 << 10;
+const RUN_BYTES: usize = 64 << 10;
 
 /// Writes by their offset. They do not overlap.
 type Writes = BTreeMap<u64, Box<[u8]>>;
@@ -36,7 +36,7 @@ impl Gathered {
         }
     }
 
-    /// After an error, all writes still wait, so no later sync succeeds without them.
+    /// After an error, the writes still wait for their readers. redb then commits nothing more.
     fn pass_on(&self, waiting_bytes: &mut usize) -> io::Result<()> {
         write_runs(&*self.file, &self.waiting())?;
         self.waiting_mut().clear();
