@@ -14,6 +14,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use futures::stream::{FuturesUnordered, StreamExt};
 use licensing::id::encode_base32;
 use raft::seams::{Entropy, SystemEntropy};
 use reqwest::StatusCode;
@@ -239,14 +240,13 @@ impl Client {
     ) -> Result<Option<Value>, CallError> {
         so_far.tried.clear();
         let (first, count) = (self.preferred.load(Ordering::Relaxed), self.urls.len());
+        let mut running = FuturesUnordered::new();
         for step in 0..count {
             let left = give_up.saturating_duration_since(Instant::now());
             if left.is_zero() {
                 break;
             }
-            // A short timeout must leave time for the next node.
-            let usual = if left > HANGS_AFTER { HANGS_AFTER } else { left / 2 };
-            let hangs_after = call.takes.unwrap_or(usual);
+            let hangs_after = call.takes.unwrap_or(HANGS_AFTER);
             let within = if step + 1 < count { left.min(hangs_after) } else { left };
             let at = (first + step) % count;
             let url = &self.urls[at];
@@ -256,12 +256,32 @@ impl Client {
             } else {
                 self.http.quick()
             };
-            match self.try_once(http, url, call, key, within).await {
+            running.push(async move { (at, self.try_once(http, url, call, key, within).await) });
+            // With a short timeout, the next node is asked while this one may still answer.
+            let alone_for = if call.takes.is_some() { left } else { left / 2 };
+            if let Ok(answer) = tokio::time::timeout(alone_for, self.first_answer(&mut running, so_far)).await
+                && let Some(value) = answer?
+            {
+                return Ok(Some(value));
+            }
+        }
+        self.first_answer(&mut running, so_far).await
+    }
+
+    /// Waits until an attempt has a final answer, or all have failed. Each comes with the index of its URL.
+    async fn first_answer(
+        &self,
+        running: &mut FuturesUnordered<impl Future<Output = (usize, Try)>>,
+        so_far: &mut SoFar,
+    ) -> Result<Option<Value>, CallError> {
+        while let Some((at, result)) = running.next().await {
+            let (url, is_open) = (&self.urls[at], so_far.open || !running.is_empty());
+            match result {
                 Try::Done(value) => {
                     self.preferred.store(at, Ordering::Relaxed);
                     return Ok(Some(value));
                 }
-                Try::Refused(problem) if problem.may_pass() || (so_far.open && problem.tells_nothing()) => {
+                Try::Refused(problem) if problem.may_pass() || (is_open && problem.tells_nothing()) => {
                     so_far.open |= problem.leaves_open();
                     so_far.problem = Some(problem);
                 }

@@ -68,6 +68,17 @@ fn a_server_that_hangs_leaves_some_of_a_short_timeout_to_the_next() {
     assert!(ended.err.contains("HTTP 418"), "{}", ended.err);
 }
 
+#[test]
+fn a_slow_server_can_still_answer_after_the_next_was_asked() {
+    let ((slow, first), (hanging, next)) = (silent(), silent());
+    std::thread::spawn(move || {
+        let _asked = hanging.accept().unwrap();
+        answer(slow.accept().unwrap().0, "418 Teapot");
+    });
+    let ended = usher(&format!("license list --timeout 4s --url http://{first},http://{next}")).expect_code(1);
+    assert!(ended.err.contains("HTTP 418"), "{}", ended.err);
+}
+
 /// Starts a server with a certificate like that of `openssl req -x509`. Returns its address and the certificate.
 fn self_signed(name: &str, last_year: i32) -> (SocketAddr, String) {
     let mut params = CertificateParams::new([name.to_owned()]).unwrap();

@@ -449,7 +449,6 @@ async fn show_key(
 /// Printed below a license with its key.
 const KEY_ONCE: &str = "\nSave the license key now: it is not stored and cannot be shown again.\n";
 
-/// Printed after a move.
 /// Says why a license has sessions after they were ended.
 fn explain_count(license: &Value) {
     if license["seats"]["sessions"].as_u64().is_some_and(|count| count > 0) {
@@ -461,6 +460,7 @@ fn explain_count(license: &Value) {
     }
 }
 
+/// Printed after a move.
 const KEY_STAYS: &str = "Its key still works; `usher license rotate-key --end-sessions` replaces it.";
 const RULES_STAY: &str = "Warning: the rules of the former customer still apply, and may refuse the new one. See `usher license rules list`.";
 
