@@ -78,7 +78,7 @@ impl Machine {
     /// Loads the last checkpoint, or creates an empty ledger.
     pub(crate) async fn open(disk: Arc<dyn Disk>) -> Result<Self, storage::Error> {
         let file = StateFile::open(Arc::clone(&disk)).await?;
-        let snapshots = Snapshots::open(disk, &file).await?;
+        let snapshots = Box::pin(Snapshots::open(disk, &file)).await?;
         let state = match file.load().await? {
             Some(loaded) => State::of(loaded).map_err(|error| damaged("the state file", &error))?,
             None => State::default(),
