@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 use crate::disk::File;
 
@@ -25,6 +25,8 @@ pub(crate) struct Gathered {
     waiting: RwLock<Writes>,
     /// Locked for every change, so that a writer can use the disk without locking readers out.
     waiting_bytes: Mutex<usize>,
+    /// redb ignores the error of a write that only makes room in its cache. A sync of earlier pages may have failed in it.
+    failed: OnceLock<io::Error>,
 }
 
 impl Gathered {
@@ -33,12 +35,17 @@ impl Gathered {
             file,
             waiting: RwLock::default(),
             waiting_bytes: Mutex::default(),
+            failed: OnceLock::new(),
         }
     }
 
-    /// After an error, the writes still wait for their readers. redb then commits nothing more.
+    /// After an error, the writes stay for their readers, and no sync succeeds any more.
     fn pass_on(&self, waiting_bytes: &mut usize) -> io::Result<()> {
-        write_runs(&*self.file, &self.waiting())?;
+        let copy = |error: &io::Error| io::Error::new(error.kind(), error.to_string());
+        if let Some(error) = self.failed.get() {
+            return Err(copy(error));
+        }
+        write_runs(&*self.file, &self.waiting()).inspect_err(|error| _ = self.failed.set(copy(error)))?;
         self.waiting_mut().clear();
         *waiting_bytes = 0;
         Ok(())
@@ -171,16 +178,25 @@ mod tests {
     }
 
     #[test]
-    fn neighbours_are_written_together_and_a_failure_loses_none() {
+    fn neighbours_are_written_together() {
         let disk = Recording::default();
         let file = Gathered::new(Box::new(disk.clone()));
         for offset in [50, 20, 0, 10] {
             file.write_at(offset, &[1; 10]).unwrap();
         }
-        assert!(file.sync().is_err());
         disk.restart();
         file.sync().unwrap();
         assert_eq!(disk.restart(), [(0, 30), (50, 10)]);
+    }
+
+    #[test]
+    fn no_sync_succeeds_after_an_error_that_the_caller_has_ignored() {
+        let disk = Recording::default();
+        let file = Gathered::new(Box::new(disk.clone()));
+        file.write_at(0, &[1]).unwrap();
+        assert!(file.write_at(0, &[2]).is_err());
+        disk.restart();
+        assert_eq!(file.sync().unwrap_err().kind(), io::ErrorKind::StorageFull);
     }
 
     #[test]
