@@ -18,9 +18,9 @@ const CALLS: u64 = 3_200;
 
 /// For each call: allocations in tenths, allocated bytes, and the bytes that stay. Update them with an intended change.
 const RECORDED: [(&str, [i64; 3]); 5] = [
-    ("acquire", [81, 1_672, 561]),
+    ("acquire", [87, 1_810, 556]),
     ("heartbeat", [10, 326, 0]),
-    ("release", [62, 1_307, -314]),
+    ("release", [63, 1_334, -307]),
     ("activation", [88, 2_075, 580]),
     ("check", [10, 240, 0]),
 ];

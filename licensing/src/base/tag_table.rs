@@ -151,7 +151,7 @@ mod tests {
             let (mut table, mut tree) = (TagTable::EMPTY, BTreeMap::new());
             for (adds, numbers) in runs {
                 for (value, number) in numbers.into_iter().enumerate() {
-                    let tag = Tag::new(number.pow(3) + 1).unwrap();
+                    let tag = Tag::new(number.pow(3) + 1).expect("it is above zero");
                     if adds {
                         prop_assert_eq!(table.insert(tag, value), tree.insert(tag, value));
                     } else {
