@@ -63,14 +63,14 @@ fn the_trials_of_a_flood_are_deleted_and_earlier_ones_and_paid_computers_stay() 
 
 #[test]
 fn ending_sessions_explains_a_count_above_zero() {
-    const REQUEST: &str = "borrow_eyJoYXJkd2FyZV9pZCI6ImxhcHRvcCIsInJldHVybl9oYXNoIjoiQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFB\
-                           QUFBQUFBQUFBQUFBQUFBQUFBQSJ98evpdg";
+    const REQUEST: &str = "borrow_eyJoYXJkd2FyZV9pZCI6InRoZS1sYXB0b3AiLCJyZXR1cm5faGFzaCI6IkFBQUFBQUFBQUFBQ\
+                           UFBQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUEifRTg9I0";
     let (dev, folder) = (Dev::start(), directory());
     let licenses = dev.usher("license list -o json").json();
     let id = licenses["items"][0]["id"].as_str().unwrap();
     let run = |verb: &str| dev.usher(&format!("license {verb} {id}")).expect_code(0).err;
     let explains = |verb: &str| run(verb).contains("still counted");
-    dev.acquire("desktop");
+    dev.acquire("the-desktop");
     assert!(!explains("end-sessions"));
 
     let request = shown(&folder.path().join("request"));

@@ -61,7 +61,7 @@ fn a_call_that_never_arrived_has_a_known_outcome() {
 
 #[test]
 fn the_timeout_of_a_call_includes_all_nodes() {
-    let silent: Vec<_> = (0..4)
+    let silent: Vec<_> = (0..16)
         .map(|_| std::net::TcpListener::bind("127.0.0.1:0").unwrap())
         .collect();
     let urls: Vec<String> = silent
@@ -70,8 +70,8 @@ fn the_timeout_of_a_call_includes_all_nodes() {
         .collect();
     let ended = usher(&format!("customer list --timeout 2s --url {}", urls.join(","))).expect_code(1);
     assert!(ended.err.contains("no answer in time"), "{}", ended.err);
-    // The first node has used all of the time.
-    for listener in &silent[1..] {
+    // Each node is asked after half of the remaining time, so less than a millisecond is left after eleven.
+    for listener in &silent[13..] {
         listener.set_nonblocking(true).unwrap();
         assert!(listener.accept().is_err(), "a further node was called");
     }
