@@ -80,7 +80,7 @@ def slowest(intervals: list[tuple[float, float]], load: dict[str, Any], stalls: 
     """The slowest intervals, each with the longest holds of the ledger and the longest sync."""
     length = load["history"]["slot_ms"] / 1000
     chosen = sorted(intervals, key=lambda interval: -interval[1])[:EXPLAINED]
-    return [{"p99_ms": p99, "above_ms": stalls.longest_ms(at, at + length)} for at, p99 in chosen]
+    return [{"at": at, "p99_ms": p99, "above_ms": stalls.longest_ms(at, at + length)} for at, p99 in chosen]
 
 
 def last_snapshot(node: Member) -> float:
