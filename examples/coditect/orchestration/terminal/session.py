@@ -12,7 +12,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from prompt_toolkit import PromptSession
+from prompt_toolkit import Application, PromptSession
 from prompt_toolkit.auto_suggest import AutoSuggestFromHistory
 from prompt_toolkit.formatted_text import ANSI
 from prompt_toolkit.history import FileHistory
@@ -128,7 +128,7 @@ class TerminalSession:
         except ProviderError as error:
             self._news.append(str(error))
             self._model = "no model"
-        self._redraw()
+        redraw(self._prompt.app)
 
     def _work(self, line: str) -> None:
         try:
@@ -197,11 +197,7 @@ class TerminalSession:
         """On a thread of the SDK: keep the line for the next prompt, and redraw the one below it."""
         if sentence:
             self._seat_news.append((self._orchestrator.seat.seat, sentence))
-        self._redraw()
-
-    def _redraw(self) -> None:
-        if self._prompt.app.is_running:
-            self._prompt.app.invalidate()
+        redraw(self._prompt.app)
 
     def _toolbar(self) -> str:
         parts = [self._orchestrator.known_model or self._model, self._orchestrator.seat.badge()]
@@ -224,6 +220,13 @@ class _History(FileHistory):
         with contextlib.suppress(OSError):
             private_folder(Path(os.fsdecode(self.filename)).parent)
             super().store_string(string)
+
+
+def redraw(app: Application[str]) -> None:
+    """Draw the prompt again, from any thread. `invalidate` itself fails there if the prompt ends meanwhile."""
+    if loop := app.loop:
+        with contextlib.suppress(RuntimeError):  # The loop is closed.
+            loop.call_soon_threadsafe(app.invalidate)
 
 
 def _keys() -> KeyBindings:
