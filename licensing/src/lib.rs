@@ -46,5 +46,5 @@ pub mod site;
 pub use base::{actor, consistency, digest, id, merkle, time, version, write};
 pub use schema::{answer, audit, command, meta, outcome, row};
 
-use base::{bulk, by_hash, encoding, footprint, packed, tag_table};
+use base::{bulk, by_hash, encoding, footprint, packed, sha256, tag_table};
 use schema::{reject, validate};

@@ -8,7 +8,8 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
+
+use crate::sha256::sha256;
 
 /// The digest of a ledger: equal exactly when the rows are equal.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -46,11 +47,7 @@ impl Sum {
     /// The summand for a sequence of bytes. The parts are hashed one after the other; callers must ensure that
     /// different rows never give the same bytes.
     pub(crate) fn of(parts: &[&[u8]]) -> Self {
-        let mut hasher = Sha256::new();
-        for part in parts {
-            hasher.update(part);
-        }
-        let hash: [u8; 32] = hasher.finalize().into();
+        let hash = sha256(parts);
         let mut limbs = [0; 4];
         for (limb, bytes) in limbs.iter_mut().zip(hash.as_chunks().0) {
             *limb = u64::from_le_bytes(*bytes);

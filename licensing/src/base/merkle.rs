@@ -4,7 +4,8 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
+
+use crate::sha256::sha256;
 
 /// A hash in the audit tree: of a leaf, an inner node or the whole tree.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -22,23 +23,16 @@ impl TreeHash {
 
     /// The root of a tree without leaves.
     pub fn empty() -> Self {
-        Self(Sha256::digest([]).into())
+        Self(sha256(&[]))
     }
 
     pub fn leaf(bytes: &[u8]) -> Self {
-        Self(Sha256::new().chain_update([0]).chain_update(bytes).finalize().into())
+        Self(sha256(&[&[0], bytes]))
     }
 
     /// The hash of an inner node.
     pub fn node(left: Self, right: Self) -> Self {
-        Self(
-            Sha256::new()
-                .chain_update([1])
-                .chain_update(left.0)
-                .chain_update(right.0)
-                .finalize()
-                .into(),
-        )
+        Self(sha256(&[&[1], &left.0, &right.0]))
     }
 }
 

@@ -10,6 +10,7 @@ pub(crate) mod footprint;
 pub mod id;
 pub mod merkle;
 pub(crate) mod packed;
+pub(crate) mod sha256;
 pub(crate) mod tag_table;
 pub mod time;
 pub mod version;
