@@ -85,6 +85,8 @@ impl Client {
 
     async fn send_snapshot(&mut self, vote: Vote, snapshot: &Snapshot) -> io::Result<SnapshotResponse<TypeConfig>> {
         self.go_on(Request::SnapshotBegin { vote }).await?;
+        let bytes = snapshot.snapshot.bytes().ok();
+        tracing::info!(peer = %self.to, bytes, "sending a snapshot");
         let mut reader = snapshot.snapshot.reader();
         while let Some(chunk) = reader.next().await.map_err(io::Error::other)? {
             self.go_on(Request::SnapshotChunk(chunk)).await?;

@@ -251,6 +251,7 @@ impl PeerPort {
                 .map_or(Answer::Stopped, Answer::Transfer),
             Request::SnapshotBegin { vote } => {
                 let incoming = self.machine.snapshots().receive().await.map_err(io::Error::other)?;
+                tracing::info!("receiving a snapshot from the leader");
                 *receiving = Some(Receiving::Chunks { vote, incoming });
                 Answer::GoOn
             }
@@ -330,6 +331,7 @@ enum Receiving {
 }
 
 async fn install(raft: Raft, peers: Arc<Peers>, vote: Vote, incoming: Incoming) -> io::Result<Answer> {
+    tracing::info!("the snapshot has arrived; checking it");
     let snapshot = incoming.finish().await.map_err(io::Error::other)?;
     peers
         .fence

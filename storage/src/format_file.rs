@@ -60,7 +60,7 @@ pub(crate) fn raise(disk: &dyn Disk, version: ClusterVersion) -> Result<(), Erro
         write(disk, version, id)?;
         tracing::info!(
             format = version,
-            "the data directory has a new format; earlier releases of usher refuse it"
+            "recorded the format of the data directory; a release without this format refuses the directory"
         );
     }
     Ok(())

@@ -7,7 +7,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use crate::node::{Node, token_of};
-use crate::usher::{Ended, directory, shown, usher, wait_for};
+use crate::usher::{Ended, Process, command, directory, shown, usher, wait_for};
 
 /// Frequent snapshots, so that a node that joins does not get the history through the log.
 const SHORT_LOG: &str = "--set raft.snapshot_entries=100 --set raft.log_entries_kept=10";
@@ -332,4 +332,28 @@ fn nodes_and_backups_that_lack_history_say_so_until_it_is_copied() {
         (three.ask(0, "cluster can-stop 1").code == 0).then_some(())
     });
     wait_for("a complete backup", || missing().filter(|missing| *missing == 0));
+}
+
+#[test]
+fn a_new_node_logs_each_step_of_its_snapshot() {
+    let (three, folder) = (Three::start_first(""), directory());
+    three.use_seats();
+    wait_for("a snapshot", || {
+        (three.ask(0, "status").json()["cluster"]["snapshot"] != 0).then_some(())
+    });
+    three.admit(1, 0, "");
+    let path = folder.path().join("log");
+    let mut second = command(&server(&three.nodes[1]));
+    let _second = Process(second.stderr(fs::File::create(&path).unwrap()).spawn().unwrap());
+    let log = wait_for("the installation", || {
+        Some(fs::read_to_string(&path).unwrap()).filter(|log| log.contains("installed the snapshot"))
+    });
+    let steps = [
+        "receiving a snapshot",
+        "the snapshot has arrived",
+        "installing a snapshot",
+    ]
+    .map(|step| log.find(step));
+    assert!(steps[0].is_some() && steps.is_sorted(), "{log}");
+    assert!(!log.contains("new format"), "{log}");
 }

@@ -320,6 +320,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
     }
 
     async fn install_snapshot(&mut self, meta: &SnapshotMeta, snapshot: SnapshotFile) -> Result<(), io::Error> {
+        tracing::info!(index = snapshot.applied_index(), "installing a snapshot");
         let makes_room = self.shared.room.is_needed() && self.applied() > 0;
         if makes_room {
             // After this, no checkpoint writes anything until an entry is applied, so none stores the emptied ledger.
@@ -354,6 +355,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
         self.ledger(|ledger| self.shared.erasures.note(ledger, index));
         self.shared.feed.send_reload();
         self.ledger(|ledger| self.shared.turns.call(ledger));
+        tracing::info!(index, "installed the snapshot");
         Ok(())
     }
 
