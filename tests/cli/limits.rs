@@ -81,4 +81,5 @@ fn ending_sessions_explains_a_count_above_zero() {
         ["end-sessions", "rotate-key --end-sessions", "rotate-key"].map(explains),
         [true, true, false]
     );
+    assert!(run("end-sessions").contains("still counted: 1."));
 }

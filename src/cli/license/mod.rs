@@ -165,6 +165,8 @@ Example:
 
 Use it against a flood. Running applications must acquire again, and compete with waiting jobs
 and new starts: one that finds no seat or no memory goes into its grace, or on a strict plan stops.
+Many sessions are removed in the background. About a third of their memory stays in use for 10 minutes,
+so that the server can tell each application why its session ended.
 Loans and activations stay. To lock the holders of the key out, use `usher license rotate-key --end-sessions`.")]
     EndSessions(Which),
     /// List the seats that are assigned to people, and who is using theirs
@@ -451,9 +453,9 @@ const KEY_ONCE: &str = "\nSave the license key now: it is not stored and cannot 
 
 /// Says why a license has sessions after they were ended.
 fn explain_count(license: &Value) {
-    if license["seats"]["sessions"].as_u64().is_some_and(|count| count > 0) {
+    if let Some(count @ 1..) = license["seats"]["sessions"].as_u64() {
         remark(&format!(
-            "Some sessions are still counted: loans, new sessions, or ended ones that the server is still removing. \
+            "Sessions still counted: {count}. The server removes ended ones in the background; loans and new sessions stay. \
              For the current count, run `usher license show {}`.",
             text(license, "/id")
         ));
