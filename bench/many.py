@@ -39,6 +39,8 @@ RATE = 500
 EXPLAINED = 5
 # Restarts of the same node differ by up to half, so the result is a median.
 RESTARTS = 3
+# Half of the default, which a slow machine does not reach within the measured intervals.
+SNAPSHOT_ENTRIES = 100_000
 
 
 def restart(node: Member) -> float:
@@ -91,6 +93,10 @@ def last_snapshot(node: Member) -> float:
 
 def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, Any]:
     """`sessions` with heartbeats, while one follower is killed and another loses its disk."""
+    for node in nodes.nodes:
+        node.set(raft__snapshot_entries=SNAPSHOT_ENTRIES)
+    nodes.restart()
+    nodes.let_lead(nodes.nodes[0])
     key, ops = nodes.facts["bulk_license_key"], ",".join(node["ops"] for node in nodes.facts["nodes"])
     words = [
         usher,
