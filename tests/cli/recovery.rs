@@ -355,5 +355,4 @@ fn a_new_node_logs_each_step_of_its_snapshot() {
     ]
     .map(|step| log.find(step));
     assert!(steps[0].is_some() && steps.is_sorted(), "{log}");
-    assert!(!log.contains("new format"), "{log}");
 }

@@ -22,7 +22,8 @@ def prompting():
 
         def end():
             keys.send_text("\r")
-            thread.join()
+            thread.join(30)
+            assert not thread.is_alive()
 
         thread.start()
         try:

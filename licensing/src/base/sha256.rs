@@ -1,7 +1,7 @@
-//! SHA-256 for rows and audit records, by the library that is faster on this processor.
+//! SHA-256 for rows and audit records. On x86-64, the processor decides which library hashes short inputs.
 //!
 //! Intel's server processors before Ice Lake have no SHA instructions. There, aws-lc's vector code takes about 40 % less
-//! time than `sha2`. Elsewhere, both use the instructions, and aws-lc would only add the cost of its call.
+//! time than `sha2`. With the instructions, both use them, and aws-lc would only add the cost of its call.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use sha2::{Digest as _, Sha256};

@@ -247,7 +247,7 @@ impl Facts {
         let help = "The size of the log's files";
         let mut size = encoder.encode_descriptor("storage_log_size", help, Some(&Unit::Bytes), MetricType::Gauge)?;
         size.encode_gauge(&whole(log.file_bytes))?;
-        let help = "Memory of the live and recently ended sessions, tickets, activations and rules of all licenses, \
+        let help = "Memory of the stored sessions (live or ended), tickets, activations and rules of all licenses, \
                     in usual sessions of 768 bytes";
         gauge(encoder, "sessions_stored", help, whole(self.sessions_stored))?;
         counter(encoder, "audit_records", "Records in the audit log", self.audit)

@@ -165,8 +165,8 @@ Example:
 
 Use it against a flood. Running applications must acquire again, and compete with waiting jobs
 and new starts: one that finds no seat or no memory goes into its grace, or on a strict plan stops.
-Many sessions are removed in the background. About a third of their memory stays in use for 10 minutes,
-so that the server can tell each application why its session ended.
+If there are many sessions, they are removed in the background. About a third of their memory stays in use
+for 10 minutes, so that the server can tell each application why its session ended.
 Loans and activations stay. To lock the holders of the key out, use `usher license rotate-key --end-sessions`.")]
     EndSessions(Which),
     /// List the seats that are assigned to people, and who is using theirs
