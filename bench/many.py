@@ -39,8 +39,8 @@ RATE = 500
 EXPLAINED = 5
 # Restarts of the same node differ by up to half, so the result is a median.
 RESTARTS = 3
-# Half of the default, which a slow machine does not reach within the measured intervals.
-SNAPSHOT_ENTRIES = 100_000
+# More entries than the cluster writes during a restart, and far fewer than in the measured intervals.
+SNAPSHOT_IN_ENTRIES = 15_000
 
 
 def restart(node: Member) -> float:
@@ -70,6 +70,14 @@ def replace(cluster: Cluster, node: Member) -> tuple[float, float]:
     return ready, time.monotonic() - begun
 
 
+def lead_into_snapshot(cluster: Cluster, node: Member) -> None:
+    """Makes a follower the leader, shortly before its next snapshot. On a slow machine, none would be due in time."""
+    view = cluster.seen_by(node)
+    node.kill()
+    node.start(f"raft.snapshot_entries={view['applied'] - view['snapshot'] + SNAPSHOT_IN_ENTRIES}")
+    cluster.let_lead(node)
+
+
 def slots(load: dict[str, Any]) -> list[tuple[float, float]]:
     """The start and the p99 of each slot of a load that has an answer."""
     begun, history = datetime.datetime.fromisoformat(load["begun"]).timestamp(), load["history"]
@@ -93,10 +101,6 @@ def last_snapshot(node: Member) -> float:
 
 def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, Any]:
     """`sessions` with heartbeats, while one follower is killed and another loses its disk."""
-    for node in nodes.nodes:
-        node.set(raft__snapshot_entries=SNAPSHOT_ENTRIES)
-    nodes.restart()
-    nodes.let_lead(nodes.nodes[0])
     key, ops = nodes.facts["bulk_license_key"], ",".join(node["ops"] for node in nodes.facts["nodes"])
     words = [
         usher,
@@ -126,6 +130,8 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
         print("replacing the other follower after the loss of its disk …", file=sys.stderr)
         lost_at = time.time()
         ready, whole = replace(nodes, lost)
+        whole_at = time.time()
+        lead_into_snapshot(nodes, killed)
         print("sending heartbeats to the end of the interval …", file=sys.stderr)
         calm_from, stalls = time.time(), Stalls(nodes.nodes)
         with stalls.watching():
@@ -138,7 +144,7 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
     intervals = [(at, p99) for at, p99 in slots(told["beating"]) if at >= calm_from]
     calm = [p99 for _, p99 in intervals]
     expect(bool(calm), "the heartbeats outlast the recovery; if not, raise --seconds")
-    includes_snapshot = last_snapshot(first) >= calm_from
+    includes_snapshot = last_snapshot(killed) >= calm_from
     if not includes_snapshot:
         print("warning: the leader reports no snapshot in the measured intervals", file=sys.stderr)
     return {
@@ -154,7 +160,7 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
             "median": statistics.median(calm),
             "longest": max(calm),
             "each": calm,
-            "each_during_recovery": [p99 for at, p99 in slots(told["beating"]) if lost_at <= at < calm_from],
+            "each_during_recovery": [p99 for at, p99 in slots(told["beating"]) if lost_at <= at < whole_at],
             "slowest": slowest(intervals, told["beating"], stalls),
             "includes_snapshot": includes_snapshot,
         },
