@@ -94,7 +94,7 @@ impl Live {
             acquired: Arc::clone(&acquired),
             sessions: usize::try_from(self.sessions).unwrap_or(usize::MAX),
             per_call: self.gateway.as_ref().map_or(1, |(per_call, _)| *per_call),
-            tickets: Tickets::new(Schedule::new(rate, Arrivals::Fixed, 0), begin),
+            tickets: Tickets::new(Schedule::new(rate, Arrivals::Fixed, 0), begin).without_skips(),
             acquiring: Arc::clone(&acquiring),
             beating: OnceLock::new(),
             late_after: self.late_after,

@@ -149,6 +149,7 @@ pub(crate) enum Sent {
 pub(crate) struct Tickets {
     plan: Mutex<(u64, Schedule)>,
     start: Instant,
+    skips_left_over: bool,
     counted: OnceLock<(Instant, Instant)>,
     calls: AtomicU64,
     unsent: AtomicU64,
@@ -161,12 +162,19 @@ impl Tickets {
         Self {
             plan: Mutex::new((0, schedule)),
             start,
+            skips_left_over: true,
             counted: OnceLock::new(),
             calls: AtomicU64::new(0),
             unsent: AtomicU64::new(0),
             sent_late: AtomicU64::new(0),
             waited: Mutex::new(Histogram::new_with_bounds(1, LATENCY_MAX_US, 3).expect("the bounds are in order")),
         }
+    }
+
+    /// Also assigns the calls that are left over from the warm-up. A session whose heartbeat is skipped would expire.
+    pub(crate) const fn without_skips(mut self) -> Self {
+        self.skips_left_over = false;
+        self
     }
 
     /// Sets the measured period, which also ends the schedule. Only the first call has an effect.
@@ -197,7 +205,7 @@ impl Tickets {
             }
             let now = Instant::now();
             // Calls left over from the warm-up are skipped, because they would replace measured ones.
-            if ticket.due < *begin && now >= *begin {
+            if self.skips_left_over && ticket.due < *begin && now >= *begin {
                 continue;
             }
             if now < *end {
@@ -299,6 +307,14 @@ mod tests {
             "{offered:?}"
         );
         assert!(offered.waited_max > SECOND * 9 / 10, "{offered:?}");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn calls_left_over_from_the_warm_up_can_be_kept() {
+        let (skipping, keeping) = (tickets(100.0), tickets(100.0).without_skips());
+        advance(2 * SECOND).await;
+        let left = |tickets: &Tickets| std::iter::from_fn(|| tickets.take()).count();
+        assert_eq!((left(&skipping), left(&keeping)), (200, 300));
     }
 
     #[tokio::test(start_paused = true)]
