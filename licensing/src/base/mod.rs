@@ -8,6 +8,7 @@ pub mod digest;
 pub(crate) mod encoding;
 pub(crate) mod footprint;
 pub mod id;
+pub mod join;
 pub mod merkle;
 pub(crate) mod packed;
 pub(crate) mod sha256;

@@ -61,6 +61,23 @@ impl<K, V> Default for Packed<K, V> {
 }
 
 impl<K: Copy + Ord, V> Packed<K, V> {
+    /// Builds a map at once, with room in each chunk. Each key must be greater than the one before.
+    pub(crate) fn from_ascending(mut rest: impl Iterator<Item = (K, V)>) -> Self {
+        let (mut chunks, mut len) = (Vec::new(), 0);
+        while let Some((first, value)) = rest.next() {
+            let mut entries = Vec::with_capacity(FULL);
+            entries.push((first, value));
+            entries.extend(rest.by_ref().take(ROOMY - 1));
+            len += entries.len();
+            chunks.push(Chunk { first, entries });
+        }
+        Self {
+            chunks,
+            len: u32::try_from(len).expect("the memory of a node holds fewer rows"),
+            ..Self::default()
+        }
+    }
+
     pub(crate) const fn len(&self) -> usize {
         self.len as usize
     }
@@ -237,24 +254,13 @@ fn count_from_end<T>(items: &[T], is_before: impl Fn(&T) -> bool) -> usize {
     count
 }
 
-/// Builds a map at once, with room in each chunk. Of entries with the same key, any one is kept.
+/// Of entries with the same key, any one is kept.
 impl<K: Copy + Ord, V> FromIterator<(K, V)> for Packed<K, V> {
     fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
         let mut all: Vec<_> = entries.into_iter().collect();
         all.sort_unstable_by_key(|(key, _)| *key);
         all.dedup_by_key(|(key, _)| *key);
-        let len = u32::try_from(all.len()).expect("the memory of a node holds fewer rows");
-        let (mut rest, mut chunks) = (all.into_iter(), Vec::new());
-        while let Some(&(first, _)) = rest.as_slice().first() {
-            let mut entries = Vec::with_capacity(FULL);
-            entries.extend(rest.by_ref().take(ROOMY));
-            chunks.push(Chunk { first, entries });
-        }
-        Self {
-            chunks,
-            len,
-            ..Self::default()
-        }
+        Self::from_ascending(all.into_iter())
     }
 }
 

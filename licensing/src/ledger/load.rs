@@ -2,46 +2,93 @@
 
 use std::sync::Arc;
 
+use crate::digest::Sum;
 use crate::id::LicenseId;
-use crate::ledger::{Ledger, RecentChanges};
+use crate::join::{InTurn, Join};
+use crate::ledger::{Ledger, RecentChanges, records};
+use crate::meta::Meta;
 use crate::row::{LoadError, Row, RowKey};
 use crate::sharing::Tenure;
 use crate::time::Hour;
+
+/// Rows with their parts of the digest. Hashing is the largest step of a load and needs no ledger, so another thread can
+/// do it.
+#[derive(Debug)]
+pub struct HashedRows {
+    rows: Vec<Row>,
+    sums: Vec<Sum>,
+}
+
+impl HashedRows {
+    /// Hashes the rows.
+    pub fn new(rows: Vec<Row>) -> Self {
+        let sums = rows.iter().map(records::sum).collect();
+        Self { rows, sums }
+    }
+}
 
 impl Ledger {
     /// Builds a ledger from all its rows, in any order, and checks that they are consistent. Without rows it creates a
     /// new ledger.
     pub fn from_rows(rows: impl IntoIterator<Item = Row>) -> Result<Self, LoadError> {
+        Self::from_rows_in_turn(&mut rows.into_iter())
+    }
+
+    /// Not generic, so that it is compiled only once.
+    fn from_rows_in_turn(rows: &mut dyn Iterator<Item = Row>) -> Result<Self, LoadError> {
+        Self::from_hashed(rows.map(|row| HashedRows::new(vec![row])), InTurn)
+    }
+
+    /// Like [`Self::from_rows`], for a caller with several threads. The result does not depend on them.
+    pub fn from_hashed(chunks: impl IntoIterator<Item = HashedRows>, threads: impl Join) -> Result<Self, LoadError> {
         let mut ledger = Self::new();
-        let (mut meta, mut count) = (None, 0_usize);
-        for row in rows {
-            count += 1;
-            let key = row.key();
-            let is_first = match row {
-                Row::Meta(row) => meta.replace(row).is_none(),
-                Row::Session(mut row) => {
-                    if let Some(client) = row.client.as_mut().map(Arc::make_mut) {
-                        client.program = ledger.texts.share_program(&client.program);
-                    }
-                    ledger.load(Row::Session(row))
-                }
-                Row::Activation(mut row) => {
-                    row.client = row.client.map(|client| ledger.texts.share_client(&client));
-                    ledger.load(Row::Activation(row))
-                }
-                row => ledger.load(row),
-            };
-            if !is_first {
-                return Err(LoadError::Twice { row: key });
-            }
+        let (mut meta, mut count) = (None, 0);
+        for chunk in chunks {
+            count += chunk.rows.len();
+            ledger.load_chunk(chunk, &mut meta)?;
         }
         if count > 0 {
             ledger.meta = meta.ok_or(LoadError::NoMeta)?;
         }
         ledger.recent = RecentChanges::loaded_at(ledger.meta.seq);
-        ledger.build_indexes()?;
-        ledger.check_rows()?;
-        Ok(ledger)
+        ledger.build_other_indexes()?;
+        let is_live = |no| ledger.sessions.live.contains(no);
+        let ends_at = |license| ledger.catalogue.license_end(license);
+        let ((checked, machines), sessions) = threads.join(
+            || (ledger.check_rows(), ledger.machines.index_of_rows(is_live)),
+            || ledger.sessions.index_of_rows(ends_at, threads),
+        );
+        ledger.sessions.set_index(sessions)?;
+        ledger.machines.set_index(machines);
+        checked.map(|()| ledger)
+    }
+
+    fn load_chunk(&mut self, chunk: HashedRows, meta: &mut Option<Meta>) -> Result<(), LoadError> {
+        for (mut row, sum) in chunk.rows.into_iter().zip(chunk.sums) {
+            self.share_texts(&mut row);
+            let key = row.key();
+            let is_first = match row {
+                Row::Meta(row) => meta.replace(row).is_none(),
+                row => self.load(row, sum),
+            };
+            if !is_first {
+                return Err(LoadError::Twice { row: key });
+            }
+        }
+        Ok(())
+    }
+
+    fn share_texts(&mut self, row: &mut Row) {
+        if let Row::Session(row) = row
+            && let Some(client) = row.client.as_mut().map(Arc::make_mut)
+        {
+            client.program = self.texts.share_program(&client.program);
+        }
+        if let Row::Activation(row) = row
+            && let Some(client) = &mut row.client
+        {
+            *client = self.texts.share_client(client);
+        }
     }
 
     /// Returns all rows except those about the cluster itself, to make room for a snapshot that will replace the ledger. Nothing may
@@ -57,12 +104,11 @@ impl Ledger {
         rest
     }
 
-    fn build_indexes(&mut self) -> Result<(), LoadError> {
+    /// All but those of sessions and their machines.
+    fn build_other_indexes(&mut self) -> Result<(), LoadError> {
         self.catalogue.build_index()?;
-        let catalogue = &self.catalogue;
-        self.sessions.build_index(|license| catalogue.license_end(license))?;
+        self.sessions.loans.build_index();
         self.ghosts.build_index();
-        self.machines.build_index(|no| self.sessions.live.contains(no));
         self.activations.build_index();
         self.sharing.build_index();
         self.answers.build_index();
@@ -92,7 +138,8 @@ impl Ledger {
             && self.assignments.index_follows_rows()
     }
 
-    /// Checks the relations between rows. Those of the catalogue were checked with its index.
+    /// Checks the relations between rows. Those of the catalogue were checked with its index. Sessions and their
+    /// machines have no indexes yet.
     fn check_rows(&self) -> Result<(), LoadError> {
         let impossible = |row, problem| Err(LoadError::Impossible { row, problem });
         if !self.meta.audit.is_sound() {

@@ -13,6 +13,7 @@ mod records;
 mod shown_id;
 
 pub use footprint::RESULT_BYTES;
+pub use load::HashedRows;
 pub use recent::{Change, ChangePosition, RecentChanges};
 
 use crate::activation::state::Activations;
@@ -204,10 +205,10 @@ macro_rules! all_tables {
             }
 
             /// Adds a row from disk to its table. Returns whether its key is new.
-            fn load(&mut self, row: Row) -> bool {
+            fn load(&mut self, row: Row, sum: Sum) -> bool {
                 match row {
                     Row::Meta(_) => false,
-                    $(Row::$row(row) => self.$($field).+.load(row),)+
+                    $(Row::$row(row) => self.$($field).+.load(row, sum),)+
                 }
             }
         }

@@ -2,6 +2,7 @@
 
 use crate::digest::Sum;
 use crate::history::state::sum as hour_sum;
+use crate::row::Row;
 use crate::row::rows::Record;
 use crate::row::tables::tables;
 use crate::seat::state::sessions::sum as session_sum;
@@ -16,6 +17,14 @@ macro_rules! records {
                 $sum(self)
             })?
         })+
+
+        /// A row's part of its table's sum. The ledger's row about itself is in no table.
+        pub(super) fn sum(row: &Row) -> Sum {
+            match row {
+                Row::Meta(_) => Sum::default(),
+                $(Row::$row(row) => row.sum(),)+
+            }
+        }
     };
 }
 tables!(records);

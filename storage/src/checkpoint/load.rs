@@ -1,35 +1,38 @@
 //! Builds a ledger from stored rows.
 //!
-//! The calling thread reads and decodes the rows while a second thread adds them to the ledger. Only the calling thread
-//! uses the disk, so a simulation stays deterministic.
+//! The calling thread reads and decodes the rows, a second thread hashes them, and a third adds them to the ledger. Only
+//! the calling thread uses the disk, so a simulation stays deterministic.
 
+use std::io;
 use std::panic::resume_unwind;
-use std::sync::mpsc::{SyncSender, sync_channel};
-use std::thread;
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::thread::{self, Scope, ScopedJoinHandle};
 
-use licensing::ledger::Ledger;
+use licensing::join::Join;
+use licensing::ledger::{HashedRows, Ledger};
 use licensing::row::Row;
 
 use super::view::Mark;
 use crate::error::Error;
 
-/// How many rows are passed to the second thread at once.
+/// How many rows are passed to the next thread at once.
 const CHUNK_ROWS: usize = 1_024;
 
 /// How many chunks may wait for it.
-const CHUNKS_WAITING_MAX: usize = 16;
+const CHUNKS_WAITING_MAX: usize = 8;
 
 /// Builds the ledger from its rows while they are read, and compares its digest with the stored one.
 pub(crate) fn ledger(file: &str, mark: &Mark, rows: impl Iterator<Item = Result<Row, Error>>) -> Result<Ledger, Error> {
     let ledger = thread::scope(|scope| {
-        let (chunks, received) = sync_channel(CHUNKS_WAITING_MAX);
-        let building = thread::Builder::new()
-            .name("usher-load".to_owned())
-            .spawn_scoped(scope, || Ledger::from_rows(received.into_iter().flatten()))
-            .map_err(|error| Error::io(file, "start a thread to load", error))?;
+        let (chunks, to_hash) = sync_channel(CHUNKS_WAITING_MAX);
+        let (hashed, to_add) = sync_channel(CHUNKS_WAITING_MAX);
+        let no_thread = |error| Error::io(file, "start a thread to load", error);
+        let hashing = spawn(scope, "usher-hash", move || hash(&to_hash, &hashed)).map_err(no_thread)?;
+        let building = spawn(scope, "usher-load", || Ledger::from_hashed(to_add, Threads)).map_err(no_thread)?;
         let read = send(rows, &chunks);
         drop(chunks);
-        let built = building.join().unwrap_or_else(|panic| resume_unwind(panic));
+        result_of(hashing);
+        let built = result_of(building);
         read?;
         built.map_err(|error| Error::corrupt(file, format!("its rows do not form a valid ledger: {error}")))
     })?;
@@ -42,7 +45,7 @@ pub(crate) fn ledger(file: &str, mark: &Mark, rows: impl Iterator<Item = Result<
     Ok(ledger)
 }
 
-/// Continues to read if the other thread has rejected a row, so that the reads and the error do not depend on timing.
+/// Continues to read if the ledger has rejected a row, so that the reads and the error do not depend on timing.
 fn send(mut rows: impl Iterator<Item = Result<Row, Error>>, chunks: &SyncSender<Vec<Row>>) -> Result<(), Error> {
     loop {
         let mut chunk = Vec::with_capacity(CHUNK_ROWS);
@@ -57,6 +60,36 @@ fn send(mut rows: impl Iterator<Item = Result<Row, Error>>, chunks: &SyncSender<
     }
 }
 
+fn hash(chunks: &Receiver<Vec<Row>>, hashed: &SyncSender<HashedRows>) {
+    let _rejected = chunks.iter().try_for_each(|rows| hashed.send(HashedRows::new(rows)));
+}
+
+/// Uses a second thread, if the system has one to give.
+#[derive(Clone, Copy)]
+struct Threads;
+
+impl Join for Threads {
+    fn join<A: Send, B>(self, one: impl Fn() -> A + Sync, other: impl Fn() -> B) -> (A, B) {
+        thread::scope(|scope| {
+            let running = spawn(scope, "usher-index", &one);
+            let other = other();
+            (running.map_or_else(|_| one(), result_of), other)
+        })
+    }
+}
+
+fn spawn<'scope, T: Send + 'scope>(
+    scope: &'scope Scope<'scope, '_>,
+    name: &str,
+    work: impl FnOnce() -> T + Send + 'scope,
+) -> io::Result<ScopedJoinHandle<'scope, T>> {
+    thread::Builder::new().name(name.to_owned()).spawn_scoped(scope, work)
+}
+
+fn result_of<T>(running: ScopedJoinHandle<'_, T>) -> T {
+    running.join().unwrap_or_else(|panic| resume_unwind(panic))
+}
+
 #[cfg(test)]
 mod tests {
     use std::iter::{once, repeat_n};
@@ -66,7 +99,7 @@ mod tests {
     use super::*;
 
     /// More rows than can wait.
-    const MANY: usize = CHUNK_ROWS * (CHUNKS_WAITING_MAX + 2);
+    const MANY: usize = 2 * CHUNK_ROWS * (CHUNKS_WAITING_MAX + 2);
 
     fn rows(count: usize) -> impl Iterator<Item = Result<Row, Error>> {
         repeat_n(Row::Meta(Meta::default()), count).map(Ok)

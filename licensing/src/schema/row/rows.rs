@@ -116,9 +116,9 @@ impl<R: Record> Rows<R> {
         self.touched.drain(..).map(R::row_key)
     }
 
-    /// Adds a row that was loaded from disk, which does not count as a change. Returns whether its key was free.
-    pub(crate) fn load(&mut self, row: R) -> bool {
-        self.sum += row.sum();
+    /// Adds a row from disk with its [`Record::sum`], which does not count as a change. Returns whether its key was free.
+    pub(crate) fn load(&mut self, row: R, sum: Sum) -> bool {
+        self.sum += sum;
         let slot = Box::new(Slot { row, changed: false });
         self.slots.insert(slot.row.key(), slot).is_none()
     }

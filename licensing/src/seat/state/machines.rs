@@ -62,8 +62,9 @@ impl Machines {
         }
     }
 
-    pub(crate) fn build_index(&mut self, is_live: impl Fn(SessionNo) -> bool) {
-        (self.live, self.ghosts) = self.index_of_rows(is_live);
+    /// Takes the result of [`Self::index_of_rows`].
+    pub(crate) fn set_index(&mut self, index: (Index, Index)) {
+        (self.live, self.ghosts) = index;
     }
 
     pub(crate) fn index_follows_rows(&self, is_live: impl Fn(SessionNo) -> bool) -> bool {
@@ -71,7 +72,7 @@ impl Machines {
         self.live == live && self.ghosts == ghosts
     }
 
-    fn index_of_rows(&self, is_live: impl Fn(SessionNo) -> bool) -> (Index, Index) {
+    pub(crate) fn index_of_rows(&self, is_live: impl Fn(SessionNo) -> bool) -> (Index, Index) {
         let (live, ghosts): (Vec<_>, Vec<_>) = self.rows.iter().partition(|row| is_live(row.session));
         let index = |rows: Vec<&SessionMachine>| {
             let entries = rows

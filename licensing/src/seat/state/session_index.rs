@@ -6,6 +6,7 @@ use crate::bulk::bulk;
 use crate::by_hash::ByHash;
 use crate::footprint::Footprint;
 use crate::id::{HolderKey, LicenseId, SessionNo};
+use crate::join::Join;
 use crate::packed::Packed;
 use crate::row::rows::Rows;
 use crate::seat::state::holder::HolderSessions;
@@ -53,40 +54,34 @@ impl Index {
         live: &Rows<Session>,
         ended: &Rows<EndedSession>,
         ends_at: impl Fn(LicenseId) -> Option<At>,
+        threads: impl Join,
     ) -> Self {
-        // One index after the other, so that each can reuse the temporary memory of the previous one.
-        let hashes = live.iter().map(|session| (session.hash.as_bytes(), session.no));
-        let by_hash = ByHash::of(hashes.chain(ended.iter().map(|session| (session.hash.as_bytes(), session.no))));
-        let by_deadline = live.iter().map(|it| ((it.license, it.deadline, it.no), ())).collect();
-        let places: Vec<_> = bulk(live.iter().map(|session| (session.license, session.holder, session.no)));
-        let held: BTreeMap<_, _> = places
-            .chunk_by(|one, next| one.0 == next.0)
-            .filter_map(|sessions| {
-                let license = sessions[0].0;
-                let due = first_deadline(&by_deadline, license)?;
-                let seats = sessions.chunk_by(|one, next| one.1 == next.1).count();
-                Some((
-                    license,
-                    Held {
-                        seats: count(seats),
-                        sessions: count(sessions.len()),
-                        due,
+        let ((by_holder, totals), (by_hash, by_deadline, footprint)) = threads.join(
+            || by_holder(live),
+            || (by_hash(live, ended), by_deadline(live), footprint(live, ended)),
+        );
+        let held: BTreeMap<_, _> = totals
+            .into_iter()
+            .filter_map(
+                |Totals {
+                     license,
+                     seats,
+                     sessions,
+                 }| {
+                    let held = Held {
+                        seats,
+                        sessions,
+                        due: first_deadline(&by_deadline, license)?,
                         ends_at: ends_at(license),
-                    },
-                ))
-            })
+                    };
+                    Some((license, held))
+                },
+            )
             .collect();
-        let mut footprint = Footprint::default();
-        for session in live.iter() {
-            footprint.add(session.license, session.bytes());
-        }
-        for session in ended.iter() {
-            footprint.add(session.license, EndedSession::BYTES);
-        }
         Self {
             footprint,
             by_hash,
-            by_holder: by_holder(places),
+            by_holder,
             by_deadline,
             due: held.iter().map(|(license, held)| (held.due, *license)).collect(),
             ending: held
@@ -198,16 +193,47 @@ impl Index {
     }
 }
 
-/// Groups sorted sessions by their license and holder.
-fn by_holder(places: Vec<(LicenseId, HolderKey, SessionNo)>) -> Packed<(LicenseId, HolderKey), HolderSessions> {
-    let mut holders: Vec<(_, HolderSessions)> = Vec::with_capacity(places.len());
-    for (license, holder, no) in places {
-        match holders.last_mut() {
-            Some((last, sessions)) if *last == (license, holder) => sessions.add(no),
-            _ => holders.push(((license, holder), HolderSessions::One(no))),
+fn by_hash(live: &Rows<Session>, ended: &Rows<EndedSession>) -> ByHash<SessionNo> {
+    let hashes = live.iter().map(|session| (session.hash.as_bytes(), session.no));
+    ByHash::of(hashes.chain(ended.iter().map(|session| (session.hash.as_bytes(), session.no))))
+}
+
+fn by_deadline(live: &Rows<Session>) -> Packed<(LicenseId, SessionTime, SessionNo)> {
+    live.iter().map(|it| ((it.license, it.deadline, it.no), ())).collect()
+}
+
+fn footprint(live: &Rows<Session>, ended: &Rows<EndedSession>) -> Footprint {
+    let ended = ended.iter().map(|it| (it.license, EndedSession::BYTES));
+    live.iter().map(|it| (it.license, it.bytes())).chain(ended).collect()
+}
+
+struct Totals {
+    license: LicenseId,
+    seats: u32,
+    sessions: u32,
+}
+
+/// Groups sessions by their license and holder, and counts both for each license.
+fn by_holder(live: &Rows<Session>) -> (Packed<(LicenseId, HolderKey), HolderSessions>, Vec<Totals>) {
+    let places: Vec<_> = bulk(live.iter().map(|it| ((it.license, it.holder), it.no)));
+    let holders = places.chunk_by(|one, next| one.0 == next.0).map(|own| {
+        let (holder, first) = own[0];
+        let mut sessions = HolderSessions::One(first);
+        for (_, no) in &own[1..] {
+            sessions.add(*no);
         }
-    }
-    holders.into_iter().collect()
+        (holder, sessions)
+    });
+    let licenses = places.chunk_by(|((one, _), _), ((next, _), _)| one == next);
+    let totals = licenses.map(|own| {
+        let ((license, _), _) = own[0];
+        Totals {
+            license,
+            seats: count(own.chunk_by(|one, next| one.0 == next.0).count()),
+            sessions: count(own.len()),
+        }
+    });
+    (Packed::from_ascending(holders), totals.collect())
 }
 
 /// The next deadline of a license.

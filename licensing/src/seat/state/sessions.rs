@@ -6,6 +6,7 @@ use crate::digest::Sum;
 use crate::encoding::encode;
 use crate::footprint::Footprint;
 use crate::id::{HolderKey, LicenseId, SessionHash, SessionName, SessionNo};
+use crate::join::{InTurn, Join};
 use crate::loan::state::Loans;
 use crate::row::rows::Rows;
 use crate::row::{LoadError, Table};
@@ -253,10 +254,9 @@ impl Sessions {
         }
     }
 
-    /// Builds the indexes from loaded rows.
-    pub(crate) fn build_index(&mut self, ends_at: impl Fn(LicenseId) -> Option<At>) -> Result<(), LoadError> {
-        self.index = self.index_of_rows(ends_at);
-        self.loans.build_index();
+    /// Takes the result of [`Self::index_of_rows`] for loaded rows.
+    pub(crate) fn set_index(&mut self, index: Index) -> Result<(), LoadError> {
+        self.index = index;
         if self.index.by_hash.is_unique(|no| self.hash(no)) {
             Ok(())
         } else {
@@ -269,11 +269,11 @@ impl Sessions {
 
     /// Whether the indexes match the rows.
     pub(crate) fn index_follows_rows(&self, ends_at: impl Fn(LicenseId) -> Option<At>) -> bool {
-        self.index == self.index_of_rows(ends_at) && self.loans.index_follows_rows()
+        self.index == self.index_of_rows(ends_at, InTurn) && self.loans.index_follows_rows()
     }
 
-    fn index_of_rows(&self, ends_at: impl Fn(LicenseId) -> Option<At>) -> Index {
-        Index::of(&self.live, &self.ended, ends_at)
+    pub(crate) fn index_of_rows(&self, ends_at: impl Fn(LicenseId) -> Option<At>, threads: impl Join) -> Index {
+        Index::of(&self.live, &self.ended, ends_at, threads)
     }
 }
 

@@ -146,8 +146,13 @@ impl SessionClient {
 }
 
 impl From<ClientInfo> for SessionClient {
-    fn from(client: ClientInfo) -> Self {
-        Self::new(&client, Arc::new(client.without_names()))
+    fn from(mut client: ClientInfo) -> Self {
+        let names = ClientInfo {
+            instance: client.instance.take(),
+            hostname: client.hostname.take(),
+            ..ClientInfo::default()
+        };
+        Self::new(&names, Arc::new(client))
     }
 }
 
