@@ -68,6 +68,7 @@ impl<K: Copy + Ord, V> Packed<K, V> {
             let mut entries = Vec::with_capacity(FULL);
             entries.push((first, value));
             entries.extend(rest.by_ref().take(ROOMY - 1));
+            debug_assert!(entries.is_sorted_by(|one, next| one.0 < next.0));
             len += entries.len();
             chunks.push(Chunk { first, entries });
         }

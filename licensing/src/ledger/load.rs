@@ -1,5 +1,6 @@
 //! Builds a ledger from its rows, for restarts and snapshots.
 
+use std::iter::repeat_with;
 use std::sync::Arc;
 
 use crate::digest::Sum;
@@ -31,12 +32,14 @@ impl Ledger {
     /// Builds a ledger from all its rows, in any order, and checks that they are consistent. Without rows it creates a
     /// new ledger.
     pub fn from_rows(rows: impl IntoIterator<Item = Row>) -> Result<Self, LoadError> {
-        Self::from_rows_in_turn(&mut rows.into_iter())
+        Self::from_rows_in_turn(&mut rows.into_iter().fuse())
     }
 
     /// Not generic, so that it is compiled only once.
     fn from_rows_in_turn(rows: &mut dyn Iterator<Item = Row>) -> Result<Self, LoadError> {
-        Self::from_hashed(rows.map(|row| HashedRows::new(vec![row])), InTurn)
+        const CHUNK_ROWS: usize = 64;
+        let chunks = repeat_with(|| HashedRows::new(rows.take(CHUNK_ROWS).collect()));
+        Self::from_hashed(chunks.take_while(|chunk| !chunk.rows.is_empty()), InTurn)
     }
 
     /// Like [`Self::from_rows`], for a caller with several threads. The result does not depend on them.

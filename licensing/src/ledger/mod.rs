@@ -1,7 +1,7 @@
 //! The replicated state and the only function that changes it.
 //!
 //! A ledger is a value: rows, their indexes, and the recent changes. [`Ledger::apply`] is the only function that
-//! changes it. [`Ledger::take_changes`] returns changed rows for writing to disk, and [`Ledger::from_rows`] loads them.
+//! changes it. [`Ledger::take_changes`] returns changed rows for writing to disk, and [`Ledger::from_hashed`] loads them.
 //! Audit leaves and closed usage hours are only written, not loaded.
 
 mod answers;

@@ -62,21 +62,15 @@ impl Index {
         );
         let held: BTreeMap<_, _> = totals
             .into_iter()
-            .filter_map(
-                |Totals {
-                     license,
-                     seats,
-                     sessions,
-                 }| {
-                    let held = Held {
-                        seats,
-                        sessions,
-                        due: first_deadline(&by_deadline, license)?,
-                        ends_at: ends_at(license),
-                    };
-                    Some((license, held))
-                },
-            )
+            .filter_map(|totals| {
+                let held = Held {
+                    seats: totals.seats,
+                    sessions: totals.sessions,
+                    due: first_deadline(&by_deadline, totals.license)?,
+                    ends_at: ends_at(totals.license),
+                };
+                Some((totals.license, held))
+            })
             .collect();
         Self {
             footprint,
