@@ -201,6 +201,7 @@ def ends(usher: Path, nodes: Cluster, count: int) -> dict[str, Any]:
         *("batch", "--license-key", key, "--sessions", count, "--per-call", 10_000),
         *("--clients", 4, "--duration", "3s"),
     )
+    expect(nodes.nodes[1].live_sessions() >= count, "no session expires early; if one does, lower --ends")
     beaten, term = time.time(), nodes.must("GET", "/cluster")["term"]
     print(f"waiting {TTL} s until they expire, with {RATE} acquires and releases per second …", file=sys.stderr)
     seconds = TTL + ENDING + 20

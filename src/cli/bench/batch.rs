@@ -12,6 +12,9 @@ use super::target::{Target, Token, with_machine};
 use crate::cli::output::{Output, remark};
 use crate::cli::{Answered, parse};
 
+/// A few clients are enough for batches, but would acquire so slowly that the first sessions expire.
+const ACQUIRING_CLIENTS_MIN: u32 = 64;
+
 /// Acquire many sessions, then renew them with batch heartbeats, as fast as they are answered
 #[derive(Debug, Args)]
 #[command(after_help = "\
@@ -47,7 +50,7 @@ pub(super) struct Batch {
 impl Batch {
     pub(super) async fn run(self, output: Output) -> Answered {
         let token = self.token.required()?;
-        let plan = acquiring(&self.target, self.sessions, self.clients)?;
+        let plan = acquiring(&self.target, self.sessions, self.clients.max(ACQUIRING_CLIENTS_MIN))?;
         let used = self.target.used().await?;
         remark(&format!("Acquiring {} sessions …", self.sessions));
         let (acquired, sessions) = plan.run(None).await;
