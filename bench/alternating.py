@@ -1,6 +1,7 @@
 """Compares several builds in short alternating rounds: their acquires and restarts while their ledgers grow.
 
-    .venv/bin/python bench/alternating.py USHER BUILD [BUILD ...] [--sessions N] [--load USHER] [--calls ROUNDS]
+    .venv/bin/python bench/alternating.py USHER BUILD [BUILD ...] [--sessions N] [--load USHER]
+        [--calls ROUNDS | --ends ROUNDS]
 
 The speed of a shared machine changes within minutes, so `many.py` cannot show a difference of a few percent. Here, all
 clusters run at the same time, and each gets its load in turn. A million sessions need up to 4 GiB for each build.
@@ -17,18 +18,24 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
 
-from many import restart
-from usher_kit import Cluster, cluster_on_disk, command, environment, until
+from many import RATE, restart, slots
+from usher_kit import Cluster, cluster_on_disk, command, environment, expect, until
 
 # The sessions of one round. The calls of a paused load must not time out during the rounds of the other builds.
 STEP = 10_000
 RESTARTS = 6
+# The sessions that expire together in one round, and their ttl in seconds. Acquiring them must take less.
+ENDS = 25_000
+ENDS_TTL = 10
 
 T = TypeVar("T")
+# The seconds that one round has measured, by name.
+Times = dict[str, float]
 
 
 @dataclass(frozen=True)
@@ -46,13 +53,17 @@ class Loaded:
         return (time.monotonic() - begun) / (live() - before)
 
 
+def new_license_key(nodes: Cluster, plan: str, seats: int, ttl: str, heartbeat: str) -> str:
+    nodes.command("plan", "create", "coditect", plan, "--seats", seats, "--ttl", ttl, "--heartbeat", heartbeat)
+    customer = nodes.command("customer", "create", plan)["id"]
+    return str(nodes.command("license", "create", "--plan", plan, "--customer", customer)["license_key"])
+
+
 @contextlib.contextmanager
 def loaded(build: Path, usher: Path, sessions: int) -> Iterator[Loaded]:
     """Three nodes with a paused load. Its sessions outlast the run with hardly any heartbeats."""
     with cluster_on_disk(build) as nodes:
-        nodes.command("plan", "create", "coditect", "long", "--seats", sessions, "--ttl", "1h", "--heartbeat", "50m")
-        customer = nodes.command("customer", "create", "Rounds")["id"]
-        key = nodes.command("license", "create", "--plan", "long", "--customer", customer)["license_key"]
+        key = new_license_key(nodes, "long", sessions, "1h", "50m")
         words = f"bench live --license-key {key} --sessions {sessions} --clients 256 --spread --interval 50m".split()
         with subprocess.Popen([usher, *words], env=environment() | nodes.variables, stderr=subprocess.DEVNULL) as load:
             try:
@@ -68,14 +79,34 @@ def call_seconds(usher: Path, nodes: Cluster, *options: str) -> float:
     return 1 / float(command(usher, *words, *options, variables=nodes.variables)["runs"][0]["rate"])
 
 
-def compare(name: str, builds: dict[Path, T], rounds: int, measure: Callable[[T, int], float]) -> None:
-    """Prints each build's mean, and the quartiles of its time divided by the first build's in the same round."""
-    print(f"{name}: {rounds} rounds …", file=sys.stderr)
+def expire(usher: Path, nodes: Cluster, number: int) -> Times:
+    """The time from 1 % to 99 % of a mass expiry, and the p99 of other calls in each 0.1 s of its first 3 s."""
+    live, key = nodes.nodes[1].live_sessions, new_license_key(nodes, f"short-{number}", ENDS, f"{ENDS_TTL}s", "3s")
+    words = f"bench batch --license-key {key} --sessions {ENDS} --per-call 5000 --duration 1s"
+    command(usher, *words.split(), variables=nodes.variables)
+    # The load of an earlier round leaves a few sessions.
+    others = live() - ENDS
+    expect(others >= 0, "the sessions are acquired within their ttl")
+    until(lambda: live() < others + ENDS * 0.99, "the first sessions have ended", 2 * ENDS_TTL, every=0.05)
+    begun, own = time.monotonic(), nodes.facts["bulk_license_key"]
+    words = f"bench --license-key {own} --rate {RATE} --clients 32 --mix acquire --spread --warmup 200ms --duration 3s"
+    with ThreadPoolExecutor() as pool:
+        load = pool.submit(command, usher, *words.split(), variables=nodes.variables)
+        until(lambda: live() <= others + ENDS * 0.01, "the sessions have ended", 120, every=0.05)
+        took = time.monotonic() - begun
+    p99s = [p99 / 1000 for _, p99 in slots(load.result()["runs"][0])]
+    return {"expiry": took, "median_p99": statistics.median(p99s), "worst_p99": max(p99s)}
+
+
+def compare(builds: dict[Path, T], rounds: int, measure: Callable[[T, int], Times]) -> None:
+    """Prints each build's means, and the quartiles of its times divided by the first build's in the same round."""
+    print(f"{rounds} rounds …", file=sys.stderr)
     times = [[measure(build, number) for build in builds.values()] for number in range(1, rounds + 1)]
-    for at, path in enumerate(builds):
-        mean = statistics.mean(each[at] for each in times)
-        ratios = [round(ratio, 3) for ratio in statistics.quantiles(each[at] / each[0] for each in times)]
-        print(json.dumps({"build": str(path), f"{name}_seconds": mean, "times_the_first": ratios}), flush=True)
+    for name in times[0][0]:
+        for at, path in enumerate(builds):
+            mean = statistics.mean(each[at][name] for each in times)
+            ratios = [round(it, 3) for it in statistics.quantiles(each[at][name] / each[0][name] for each in times)]
+            print(json.dumps({"build": str(path), f"{name}_seconds": mean, "times_the_first": ratios}), flush=True)
 
 
 def main() -> None:
@@ -83,22 +114,27 @@ def main() -> None:
     parser.add_argument("builds", type=Path, nargs="+")
     parser.add_argument("--sessions", type=int, default=500_000)
     parser.add_argument("--load", type=Path, help="the build that makes the load; by default the first")
-    parser.add_argument("--calls", type=int, metavar="ROUNDS", help="compare the calls of bench/peers instead")
+    instead = parser.add_mutually_exclusive_group()
+    instead.add_argument("--ends", type=int, metavar="ROUNDS", help="compare sessions that expire together instead")
+    instead.add_argument("--calls", type=int, metavar="ROUNDS", help="compare the calls of bench/peers instead")
     arguments = parser.parse_args()
     if arguments.sessions < 2 * STEP:
         parser.error(f"--sessions must be at least {2 * STEP}")
-    if arguments.calls is not None and arguments.calls < 2:
-        parser.error("--calls must be at least 2")
+    if any(it is not None and it < 2 for it in (arguments.calls, arguments.ends)):
+        parser.error("--calls and --ends must be at least 2")
     usher, rounds = (arguments.load or arguments.builds[0]).resolve(), arguments.sessions // STEP
     with contextlib.ExitStack() as stack:
-        if arguments.calls:
+        if arguments.calls or arguments.ends:
             clusters = {it: stack.enter_context(cluster_on_disk(it)) for it in arguments.builds}
-            compare("spread_call", clusters, arguments.calls, lambda nodes, _: call_seconds(usher, nodes, "--spread"))
-            compare("call", clusters, arguments.calls, lambda nodes, _: call_seconds(usher, nodes))
+            if arguments.ends:
+                compare(clusters, arguments.ends, lambda nodes, number: expire(usher, nodes, number))
+                return
+            compare(clusters, arguments.calls, lambda nodes, _: {"spread_call": call_seconds(usher, nodes, "--spread")})
+            compare(clusters, arguments.calls, lambda nodes, _: {"call": call_seconds(usher, nodes)})
             return
         builds = {it: stack.enter_context(loaded(it.resolve(), usher, arguments.sessions)) for it in arguments.builds}
-        compare("acquire", builds, rounds, lambda build, number: build.acquire_up_to(number * STEP))
-        compare("restart", builds, RESTARTS, lambda build, _: restart(build.nodes.nodes[1]))
+        compare(builds, rounds, lambda build, number: {"acquire": build.acquire_up_to(number * STEP)})
+        compare(builds, RESTARTS, lambda build, _: {"restart": restart(build.nodes.nodes[1])})
 
 
 if __name__ == "__main__":
