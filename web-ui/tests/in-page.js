@@ -35,6 +35,14 @@
       for (const callback of [...intervals.values()]) callback();
     },
 
+    /** After a click on a link, the router shows the previous page until it has the code of the next one. */
+    hasArrived: () => window.__TSR_ROUTER__?.state.status !== 'pending',
+
+    /** Whether the page has all its parts. The account menu loads last. */
+    isLoaded() {
+      return this.hasArrived() && document.querySelector('[aria-label="Loading"], .account-place') === null;
+    },
+
     /** Waits until the latest change is drawn. Mantine shows a dialog or menu two frames after it has mounted it. */
     async drawn() {
       await frame();

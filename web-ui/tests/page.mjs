@@ -90,6 +90,7 @@ export async function open(browser, options = {}) {
 
 /** Waits until the page shows its final state. */
 export async function stands(page) {
+  await page.waitForFunction(() => window.usherTest.hasArrived());
   // A menu that opened a dialog closes with a delay.
   await page.waitForFunction(() => !document.querySelector('[role=dialog]') || !document.querySelector('[role=menu]'));
   await page.evaluate(() => window.usherTest.drawn());
@@ -97,8 +98,7 @@ export async function stands(page) {
 
 /** Waits until the page has loaded all its parts. */
 export async function settled(page) {
-  // The account menu loads after the page.
-  await page.waitForFunction(() => document.querySelector('[aria-label="Loading"], .account-place') === null);
+  await page.waitForFunction(() => window.usherTest.isLoaded());
   await answered(page);
 }
 

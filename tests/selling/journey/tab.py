@@ -64,6 +64,7 @@ class Tab:
 
     def follow(self, name: str) -> None:
         self.page.get_by_role("main").get_by_role("link", name=name, exact=True).first.click()
+        self.page.wait_for_function("() => usherTest.hasArrived()")
         self.clicks += 1
 
     def open_billing(self) -> None:
@@ -94,8 +95,7 @@ class Tab:
     def inspect(self, name: str, axe: bool = True) -> None:
         """Checks accessibility, width, and words that buyers do not know. With PICTURES=folder, saves a screenshot."""
         # Before the first drawing, nothing is marked as loading either.
-        expect(self.page.locator("h1").first).to_be_attached()
-        expect(self.page.locator('[aria-label="Loading"], .account-place')).to_have_count(0)
+        self.page.wait_for_function("() => document.querySelector('h1') !== null && usherTest.isLoaded()")
         if axe:
             if not self.page.evaluate("'axe' in window"):
                 self.page.evaluate((WEB_UI / "node_modules/axe-core/axe.min.js").read_text())

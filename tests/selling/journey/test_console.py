@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from playwright.sync_api import ViewportSize, expect
+from playwright.sync_api import Route, ViewportSize, expect
 from usher_kit import until
 
 from ..stand_in import DAY
@@ -60,7 +60,15 @@ def test_the_vendor_goes_from_the_overview_to_the_unpaid_invoice(shop: Shop, tab
     expect(tab.page.get_by_role("table", name="Invoices")).to_contain_text(re.compile("open.*paid"))
     tab.inspect_either_size("customer")
 
+    def slowly(route: Route) -> None:
+        tab.page.wait_for_timeout(500)
+        route.fallback()
+
+    # The customer's page stays until this file has loaded, and it also says that Stripe created the license.
+    tab.intercept_once("**/assets/LicenseDetail-*.js", slowly)
+    customer = tab.page.get_by_role("heading", level=1).element_handle()
     tab.follow("Studio Pro")
+    assert not customer.is_visible()
     expect(tab.page.get_by_role("listitem").filter(has_text="License created")).to_contain_text("Stripe")
     tab.inspect_either_size("failed-license")
     tab.press("Extend")
