@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import usher_client
 from usher_client.testing import FakeUsher
 
 from orchestration.orchestrator import ProjectOrchestrator
@@ -48,6 +49,23 @@ def only_loopback(monkeypatch: pytest.MonkeyPatch) -> None:
         connect(self, address)
 
     monkeypatch.setattr(socket.socket, "connect", guarded)
+
+
+@pytest.fixture(autouse=True)
+def no_seat_stays(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    """A seat that outlives its test would send heartbeats to a port that a later test may use."""
+    prepare = usher_client.seat
+    seats: list[usher_client.Seat] = []
+
+    def recorded(*arguments: Any, **more: Any) -> usher_client.Seat:
+        seat = prepare(*arguments, **more)
+        seats.append(seat)
+        return seat
+
+    monkeypatch.setattr(usher_client, "seat", recorded)
+    yield
+    for seat in seats:
+        seat.release(0.1)
 
 
 @pytest.fixture

@@ -66,13 +66,28 @@ class Server:
         self.url = f"http://127.0.0.1:{port}"
         # One client for all requests: making one takes as long as an answer.
         self.client = httpx2.Client(trust_env=False, timeout=30, limits=httpx2.Limits(max_connections=None))
+        words = f"-X faulthandler -m uvicorn api.main:app --port {port} --workers {workers}"
         self.process = subprocess.Popen(
-            [sys.executable, "-m", "uvicorn", "api.main:app", "--port", str(port), "--workers", str(workers)],
+            [sys.executable, *words.split()],
             cwd=Path(__file__).parents[1],
             env={**os.environ, "CODITECT_API_SECRET": SECRET, "CODITECT_PROJECT": str(project), **environment},
             stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
         )
+
+    def stop(self) -> None:
+        """If the server hangs, its workers print where, and none stays behind."""
+        self.client.close()
+        self.process.terminate()
+        try:
+            self.process.wait(30)
+        except subprocess.TimeoutExpired:
+            for children in Path(f"/proc/{self.process.pid}/task").glob("*/children"):
+                for child in children.read_text().split():
+                    os.kill(int(child), signal.SIGABRT)
+            with suppress(subprocess.TimeoutExpired):
+                self.process.wait(5)
+            self.process.kill()
+            raise
 
     def get(self, path: str, headers: dict[str, str] | None = None) -> httpx2.Response:
         return self.client.get(self.url + path, headers=headers)
@@ -100,9 +115,7 @@ def serving(project: Path, *sources: dict[str, str], workers: int = 1) -> Iterat
         eventually(lambda: server.status("/health") == 200)
         yield server
     finally:
-        server.client.close()
-        server.process.terminate()
-        server.process.wait(30)
+        server.stop()
 
 
 def test_a_command_is_executed_as_drafted(model: StandIn, project: Path) -> None:
