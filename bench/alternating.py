@@ -79,6 +79,12 @@ def call_seconds(usher: Path, nodes: Cluster, *options: str) -> float:
     return 1 / float(command(usher, *words, *options, variables=nodes.variables)["runs"][0]["rate"])
 
 
+def batched_seconds(usher: Path, nodes: Cluster) -> float:
+    """The seconds for each heartbeat in batches."""
+    words = f"bench batch --license-key {nodes.facts['bulk_license_key']} --sessions 4000 --clients 4 --duration 1s"
+    return 1 / float(command(usher, *words.split(), variables=nodes.variables)["heartbeats_rate"])
+
+
 def expire(usher: Path, nodes: Cluster, number: int) -> Times:
     """The time from 1 % to 99 % of a mass expiry, and the p99 of other calls in each 0.1 s of its first 3 s."""
     live, key = nodes.nodes[1].live_sessions, new_license_key(nodes, f"short-{number}", ENDS, f"{ENDS_TTL}s", "3s")
@@ -116,7 +122,7 @@ def main() -> None:
     parser.add_argument("--load", type=Path, help="the build that makes the load; by default the first")
     instead = parser.add_mutually_exclusive_group()
     instead.add_argument("--ends", type=int, metavar="ROUNDS", help="compare sessions that expire together instead")
-    instead.add_argument("--calls", type=int, metavar="ROUNDS", help="compare the calls of bench/peers instead")
+    instead.add_argument("--calls", type=int, metavar="ROUNDS", help="compare seat calls and batches instead")
     arguments = parser.parse_args()
     if arguments.sessions < 2 * STEP:
         parser.error(f"--sessions must be at least {2 * STEP}")
@@ -131,6 +137,7 @@ def main() -> None:
                 return
             compare(clusters, arguments.calls, lambda nodes, _: {"spread_call": call_seconds(usher, nodes, "--spread")})
             compare(clusters, arguments.calls, lambda nodes, _: {"call": call_seconds(usher, nodes)})
+            compare(clusters, arguments.calls, lambda nodes, _: {"batched": batched_seconds(usher, nodes)})
             return
         builds = {it: stack.enter_context(loaded(it.resolve(), usher, arguments.sessions)) for it in arguments.builds}
         compare(builds, rounds, lambda build, number: {"acquire": build.acquire_up_to(number * STEP)})
