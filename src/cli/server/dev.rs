@@ -15,7 +15,8 @@ use usher_node::founding::{self, Founding};
 use usher_node::keys::Keys;
 use usher_node::{private_files, telemetry, vendor_root};
 
-use super::{Running, Signals, gone, serve, stop};
+use super::lost_data::gone;
+use super::{Running, Signals, serve, stop};
 use crate::cli::Answered;
 use crate::cli::failure::Failure;
 use crate::cli::node::Settings;

@@ -1,0 +1,43 @@
+//! What a server says if it cannot start because it has lost data.
+
+use std::path::Path;
+
+use anyhow::bail;
+use storage::disk::Disk;
+use storage::{Contents, Error as StorageError};
+use usher_node::keys::KeyFile;
+
+/// A node that has lost its log no longer knows its votes and what it acknowledged. Under its old identity, it could
+/// break the cluster's guarantees, so it does not start.
+pub(in crate::cli) fn check_whole(disk: &dyn Disk, data: &Path, keys: &KeyFile) -> anyhow::Result<()> {
+    let node = keys.identity.node.get();
+    let gone = match gone(disk) {
+        Ok(None) => return Ok(()),
+        Ok(Some(gone)) => gone,
+        Err(StorageError::LostSync { failed }) => bail!(
+            "a sync has failed in {data} ({failed}), and this machine has not been rebooted since. The data that the \
+             machine now shows for that file may never have reached the disk, so the node could lose acknowledged changes if it \
+             continued. Check the disk and the system log, reboot the machine (for a container, its host), and start the \
+             node again. If you no longer trust the disk, move {data} away and let the node join as a new one:\n\n  usher join --replace {node} \
+             --data {data} --token … ADDRESS",
+            data = data.display(),
+        ),
+        Err(error) => return Err(error.into()),
+    };
+    bail!(
+        "{gone} is missing from {data}, and with it what this node promised to the others; it must not continue under \
+             its old identity. Move {data} away and let it join as a new node:\n\n  usher join --replace {node} --data \
+             {data} --token … ADDRESS\n\nTo create the token, run `usher cluster join-token` on a running node. A \
+             cluster of one node must be restored from its backup.",
+        data = data.display(),
+    );
+}
+
+/// What is missing from the disk of a node that has its keys.
+pub(super) fn gone(disk: &dyn Disk) -> Result<Option<&'static str>, StorageError> {
+    Ok(match storage::contents(disk)? {
+        Contents::Whole => None,
+        Contents::Part { missing } => Some(missing),
+        Contents::Nothing => Some("the ledger"),
+    })
+}
