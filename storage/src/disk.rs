@@ -115,7 +115,12 @@ pub(crate) fn open_or_create<T>(
     let open = |file| open(Box::new(Watched::new(Arc::clone(disk), name, file)));
     let names = disk.list().context(name, "look for")?;
     if names.iter().any(|known| known == name) {
-        return open(disk.open(name).context(name, "open")?);
+        let file = disk.open(name).context(name, "open")?;
+        // redb would create a new database in it, and hide the loss.
+        if file.len().context(name, "read")? == 0 {
+            return Err(Error::corrupt(name, "it has 0 bytes"));
+        }
+        return open(file);
     }
     let unfinished = format!("{name}.tmp");
     if names.contains(&unfinished) {

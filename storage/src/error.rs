@@ -1,11 +1,15 @@
 //! Failures of this node's disk or data. If one occurs while entries are applied, the node stops and answers nothing:
 //! another node may have the correct data.
 
+use std::fmt::Display;
 use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use licensing::version::ClusterVersion;
+
+const AFTER_DAMAGE: &str = "move the data directory away, then replace the node with `usher join --replace`, or restore \
+                            a single server with `usher backup restore`";
 
 /// The failure, with the file and what to do next. Cheap to clone, because one failure ends many waiting calls.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -33,9 +37,7 @@ pub enum Error {
         source: Arc<io::Error>,
     },
     /// The data on disk is not what was written.
-    #[error(
-        "{file} is damaged: {what}; do not start this node with this data again: replace the node, or restore a backup"
-    )]
+    #[error("{file} is damaged: {what}; {AFTER_DAMAGE}")]
     Corrupt {
         /// The file's name.
         file: String,
@@ -63,10 +65,7 @@ pub enum Error {
         failed: String,
     },
     /// redb panicked, most likely because of damaged data.
-    #[error(
-        "the storage engine failed while it used {file} ({message}); the file is probably damaged: replace the node, or \
-         restore a backup"
-    )]
+    #[error("the storage engine failed while it used {file} ({message}); the file is probably damaged; {AFTER_DAMAGE}")]
     Panicked {
         /// The file's name.
         file: String,
@@ -168,21 +167,22 @@ impl Error {
 
     /// Creates the error for a failure of redb.
     pub(crate) fn engine(file: &str, operation: &'static str, source: impl Into<redb::Error>) -> Self {
+        let damaged = |found: &dyn Display| Self::corrupt(file, format!("it has failed an integrity check ({found})"));
         match source.into() {
             // Not a database, or one with pages beyond its end.
             redb::Error::Io(source)
                 if matches!(source.kind(), io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof) =>
             {
-                Self::corrupt(file, source.to_string())
+                damaged(&source)
             }
             redb::Error::Io(source) => Self::io(file, operation, source),
-            redb::Error::Corrupted(what) => Self::corrupt(file, what),
+            redb::Error::Corrupted(what) => damaged(&what),
             redb::Error::UpgradeRequired(found) => Self::corrupt(file, format!("it says it has redb format {found}")),
             // These errors name a table that this code created itself.
             table @ (redb::Error::TableDoesNotExist(_)
             | redb::Error::TableTypeMismatch { .. }
             | redb::Error::TableIsMultimap(_)
-            | redb::Error::TypeDefinitionChanged { .. }) => Self::corrupt(file, table.to_string()),
+            | redb::Error::TypeDefinitionChanged { .. }) => damaged(&table),
             source => Self::Engine {
                 file: file.to_owned(),
                 operation,

@@ -286,6 +286,30 @@ fn a_node_without_its_log_or_state_does_not_start_with_its_old_identity() {
 }
 
 #[test]
+fn a_node_with_a_damaged_file_names_its_directory_and_the_next_commands() {
+    for (file, len, why) in [
+        ("state.redb", 8192, "it has failed an integrity check"),
+        ("state.redb", 0, "it has 0 bytes"),
+        ("raft-log.redb", 0, "it has 0 bytes"),
+    ] {
+        let directory = directory();
+        let data = shown(&directory.path().join("data"));
+        usher(&format!("init --data {data}")).expect_code(0);
+        let damaged = std::fs::File::options().write(true).open(format!("{data}/{file}"));
+        damaged.unwrap().set_len(len).unwrap();
+        let line = format!("server --data {data} --api-listen 127.0.0.1:{}", reserve_ports());
+        let err = usher(&line).expect_code(1).err;
+        for said in [
+            format!("{file} in {data} is damaged: {why}"),
+            format!("usher join --replace 1 --data {data}"),
+            format!("usher backup restore --data {data}"),
+        ] {
+            assert!(err.contains(&said), "{said}: {err}");
+        }
+    }
+}
+
+#[test]
 fn an_interrupted_init_is_not_a_cluster() {
     let directory = directory();
     let data = shown(&directory.path().join("data"));

@@ -63,6 +63,9 @@ fn its_data_directory_must_be_complete() {
     let data = directory.path().join("dev");
     let mut first = Dev::start_with(&format!("--data {}", shown(&data)));
     assert_eq!(end(&mut first), Some(0));
+    std::fs::write(data.join("raft-log.redb"), "damaged").unwrap();
+    let err = usher(&format!("{DEV} --data {}", shown(&data))).expect_code(1).err;
+    assert!(err.contains("is damaged") && err.contains("an empty server"), "{err}");
     std::fs::remove_file(data.join("raft-log.redb")).unwrap();
     let refused = usher(&format!("server --dev --data {}", shown(&data))).expect_code(1);
     assert!(refused.err.contains("raft-log.redb is missing"), "{}", refused.err);

@@ -15,7 +15,7 @@ use usher_node::founding::{self, Founding};
 use usher_node::keys::Keys;
 use usher_node::{private_files, telemetry, vendor_root};
 
-use super::lost_data::gone;
+use super::lost_data::{explain_damage, gone};
 use super::{Running, Signals, serve, stop};
 use crate::cli::Answered;
 use crate::cli::failure::Failure;
@@ -71,7 +71,10 @@ async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals
     let mut server_config = ServerConfig::of(config);
     // The peer port uses any free port, and no other node needs to know it.
     server_config.advertise = None;
-    let mut server = Running::start(server_config, &keys, surroundings).await?;
+    let advice = "Remove the directory to start with an empty server";
+    let mut server = Running::start(server_config, &keys, surroundings)
+        .await
+        .map_err(|error| explain_damage(error, &place.files, advice))?;
     if let Some(root) = root {
         server.signer().keep_root(root.into_key());
     }

@@ -2,7 +2,8 @@
 
 use std::path::Path;
 
-use anyhow::bail;
+use anyhow::{anyhow, bail};
+use raft::StartError;
 use storage::disk::Disk;
 use storage::{Contents, Error as StorageError};
 use usher_node::keys::KeyFile;
@@ -25,12 +26,36 @@ pub(in crate::cli) fn check_whole(disk: &dyn Disk, data: &Path, keys: &KeyFile) 
         Err(error) => return Err(error.into()),
     };
     bail!(
-        "{gone} is missing from {data}, and with it what this node promised to the others; it must not continue under \
-             its old identity. Move {data} away and let it join as a new node:\n\n  usher join --replace {node} --data \
-             {data} --token … ADDRESS\n\nTo create the token, run `usher cluster join-token` on a running node. A \
-             cluster of one node must be restored from its backup.",
-        data = data.display(),
+        "{gone} is missing from {}, and with it what this node promised to the others; it must not continue under its old \
+         identity. {}",
+        data.display(),
+        how_to_replace(data, keys),
     );
+}
+
+/// If a start has failed because of a damaged file, says where it is and what to do. Other errors stay as they are.
+pub(super) fn explain_damage(error: anyhow::Error, data: &Path, advice: &str) -> anyhow::Error {
+    let data = data.display();
+    match error.downcast_ref() {
+        Some(StartError::Storage(StorageError::Corrupt { file, what })) => {
+            anyhow!("{file} in {data} is damaged: {what}. {advice}")
+        }
+        Some(StartError::Storage(StorageError::Panicked { file, message })) => {
+            anyhow!("{file} in {data} is probably damaged: the storage engine failed ({message}). {advice}")
+        }
+        _ => error,
+    }
+}
+
+/// The commands that give a node its data back.
+pub(super) fn how_to_replace(data: &Path, keys: &KeyFile) -> String {
+    format!(
+        "Move {data} away and let the node join as a new one:\n\n  usher join --replace {node} --data {data} --token … \
+         ADDRESS\n\nTo create the token, run `usher cluster join-token` on a running node. If this is the only node, \
+         restore a backup instead:\n\n  usher backup restore --data {data} --key-file … LOCATION",
+        data = data.display(),
+        node = keys.identity.node.get(),
+    )
 }
 
 /// What is missing from the disk of a node that has its keys.

@@ -104,7 +104,8 @@ async fn run(config: &Config) -> Answered {
             signals.stop.wait().await;
         };
         let started = Running::unseal(settings.clone(), &file, &keeper, seams.clone(), while_sealed);
-        let Some((mut server, keys)) = Box::pin(started).await? else {
+        let explain = |error| lost_data::explain_damage(error, &data, &lost_data::how_to_replace(&data, &file));
+        let Some((mut server, keys)) = Box::pin(started).await.map_err(explain)? else {
             return Ok(());
         };
         bootstrap.initialise(server.node(), &keys).await?;

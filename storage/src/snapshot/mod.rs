@@ -314,8 +314,12 @@ fn open_sound(disk: &Arc<dyn Disk>, name: &str) -> Result<Option<Snapshot>, Erro
             header: Arc::new(header),
             _unfinished: None,
         })),
-        Err(error @ Error::Corrupt { .. }) => {
-            tracing::warn!(%error, "removing a damaged snapshot; a new one will be built");
+        Err(Error::Corrupt { file, what }) => {
+            tracing::warn!(
+                file,
+                damage = what,
+                "removing a damaged snapshot; a new one will be built"
+            );
             Ok(None)
         }
         Err(error) => Err(error),

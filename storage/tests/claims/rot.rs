@@ -1,9 +1,10 @@
-//! Bits that flip on their own are detected or harmless, and damaged data is never used.
+//! Flipped bits and shortened files are detected or harmless, and damaged data is never used.
 
 use std::sync::Arc;
 
 use storage::Error;
 use storage::checkpoint::StateFile;
+use storage::disk::Disk;
 use storage::faulty::{FaultyDisk, PowerLoss};
 use storage::log::{LogState, RaftLog};
 use storage::snapshot::Snapshots;
@@ -50,6 +51,36 @@ async fn write_log(disk: &FaultyDisk, chance: &Chance) -> RaftLog {
     }
     log.flush().await.unwrap();
     log
+}
+
+#[test]
+fn a_shortened_file_is_refused_and_left_as_it_is() {
+    simulate(async {
+        let chance = Chance::new(7);
+        let disk = chance.disk();
+        drop(write_log(&disk, &chance).await);
+        let state = StateFile::open(Arc::new(disk.clone())).await.unwrap();
+        Business::found(&chance).work_and_save(40, &state).await;
+        drop(state);
+        for len in [8192, 4096, 512, 9, 1, 0] {
+            let short = disk.power_loss(PowerLoss::Everything);
+            let names = ["raft-log.redb", "state.redb"];
+            for name in names {
+                short.open(name).unwrap().set_len(len).unwrap();
+            }
+            let before = names.map(|name| short.contents(name));
+            let log = log_contents(&short).await.err();
+            let state = StateFile::open(Arc::new(short.clone())).await.err();
+            assert!(
+                matches!(
+                    (&log, &state),
+                    (Some(Error::Corrupt { .. }), Some(Error::Corrupt { .. }))
+                ),
+                "{len} bytes: {log:?}, {state:?}"
+            );
+            assert!(names.map(|name| short.contents(name)) == before, "{len} bytes");
+        }
+    });
 }
 
 #[test]
