@@ -56,8 +56,47 @@ fn batches_send_heartbeats_for_many_sessions() {
     let line = "bench batch --sessions 6 --per-call 3 --clients 2 --duration 300ms -o json";
     let report = dev.usher(line).expect_code(0).json();
     assert_eq!(report["sessions"], 6);
+    assert_eq!(report["acquiring"]["clients"], 64);
+    assert_eq!(report["calls"]["clients"], 2);
     assert_eq!(report["calls"]["errors"], serde_json::json!({}));
     assert!(report["heartbeats_rate"].as_f64().unwrap() > 0.0, "{report}");
+}
+
+#[test]
+fn a_measurement_that_keeps_its_seats_says_so() {
+    let dev = Dev::start();
+    for line in [
+        "bench sessions --count 2",
+        "bench batch --sessions 2 --duration 500ms",
+        "bench live --sessions 2 --interval 500ms",
+    ] {
+        let err = dev.usher(line).expect_code(0).err;
+        assert!(err.contains("keep their seats until they expire"), "{line}: {err}");
+    }
+    assert_eq!(in_use(&dev), 6);
+}
+
+#[test]
+fn a_refused_token_is_found_before_any_seat_is_acquired() {
+    let (dev, other) = (Dev::start(), Dev::start());
+    let reader = dev.usher("token create reader --scope auditor -o json");
+    let reader = reader.expect_code(0).json();
+    for token in [other.fact("admin_token"), reader["token"].as_str().unwrap()] {
+        for shape in ["batch", "live --interval 200ms"] {
+            let line = format!("bench {shape} --sessions 2 --per-call 2 --duration 200ms --token {token}");
+            let err = dev.usher(&line).expect_code(1).err;
+            assert!(err.contains("--token") && !err.contains("--url"), "{shape}: {err}");
+        }
+    }
+    assert_eq!(in_use(&dev), 0);
+}
+
+#[test]
+fn a_full_license_is_not_reported_as_a_wrong_address() {
+    let dev = Dev::start();
+    dev.usher("bench sessions --count 10").expect_code(0);
+    let err = dev.usher("bench batch --sessions 2").expect_code(1).err;
+    assert!(err.contains("no free seat") && !err.contains("--url"), "{err}");
 }
 
 #[test]

@@ -17,6 +17,8 @@ use crate::report::Report;
 use crate::resource_usage::Used;
 use crate::session_ids::SessionIds;
 
+pub(crate) const PATH: &str = "/api/v1/licenses/heartbeats";
+
 /// The pause after a batch that was not answered.
 const TRY_AGAIN_AFTER: Duration = Duration::from_millis(10);
 
@@ -38,6 +40,23 @@ pub struct Batch {
 }
 
 impl Batch {
+    /// The code with which the nodes refuse batches with this token, if they do. Sends an empty batch.
+    pub async fn refusal(nodes: &Arc<Nodes>, token: &str) -> Option<String> {
+        let mut refusal = None;
+        for number in 0..nodes.len() {
+            let mut wire = Wire::new(nodes, number).with_token(token);
+            match wire.send(Method::PUT, PATH, batch_body(&[])).await {
+                Ok(answer) if answer.status == 200 => return None,
+                Ok(answer) if matches!(answer.status, 401 | 403) => {
+                    refusal = Some(code_of(answer.status, &answer.body))
+                }
+                // The measurement reports a node that is not available.
+                Ok(_) | Err(_) => {}
+            }
+        }
+        refusal
+    }
+
     /// Sends the heartbeats and reports the calls. Each call has [`per_call`](Self::per_call) heartbeats.
     pub async fn run(self) -> Report {
         let (begin, begun_unix_ms) = (Instant::now(), SystemClock.unix_ms());
@@ -65,10 +84,7 @@ async fn beat(mut wire: Wire, measure: Arc<Measure>, number: usize, bodies: Vec<
         if begun >= end {
             return;
         }
-        let why = match wire
-            .send(Method::PUT, "/api/v1/licenses/heartbeats", body.clone())
-            .await
-        {
+        let why = match wire.send(Method::PUT, PATH, body.clone()).await {
             Ok(answer) if answer.status == 200 => {
                 measure.answered(number, Kind::Batch, answer.node, begun);
                 for _ in kept(&answer.body).filter(|kept| !kept) {

@@ -13,7 +13,7 @@ use raft::seams::{Clock, SystemClock};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::batch::{batch_body, kept};
+use crate::batch::{self, batch_body, kept};
 use crate::call::Kind;
 use crate::client::{Failed, VirtualClient, code_of};
 use crate::connection::{Nodes, Wire};
@@ -275,10 +275,7 @@ impl Keepers {
     /// Whether a batch was answered.
     async fn send_batch(&self, wire: &mut Wire, number: usize, call: &BatchCall) -> bool {
         let measure = self.measure(call.sent);
-        let why = match wire
-            .send(Method::PUT, "/api/v1/licenses/heartbeats", call.body.clone())
-            .await
-        {
+        let why = match wire.send(Method::PUT, batch::PATH, call.body.clone()).await {
             Ok(answer) if answer.status == 200 => {
                 measure.answered(number, Kind::Batch, answer.node, call.due);
                 let mut went_on = 0;

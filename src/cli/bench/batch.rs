@@ -6,16 +6,18 @@ use clap::Args;
 use serde_json::json;
 use usher_bench::{Batch as Beating, Machine};
 
-use super::sessions::{acquiring, check_acquired};
+use super::sessions::{acquiring, announce, check_acquired};
 use super::tables;
 use super::target::{Target, Token, with_machine};
-use crate::cli::output::{Output, remark};
+use crate::cli::output::Output;
 use crate::cli::{Answered, parse};
 
 /// A few clients are enough for batches, but would acquire so slowly that the first sessions expire.
 const ACQUIRING_CLIENTS_MIN: u32 = 64;
 
 /// Acquire many sessions, then renew them with batch heartbeats, as fast as they are answered
+///
+/// The sessions are not released; they expire.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -52,7 +54,8 @@ impl Batch {
         let token = self.token.required()?;
         let plan = acquiring(&self.target, self.sessions, self.clients.max(ACQUIRING_CLIENTS_MIN))?;
         let used = self.target.used().await?;
-        remark(&format!("Acquiring {} sessions …", self.sessions));
+        self.target.check_token(&token).await?;
+        announce(self.sessions);
         let (acquired, sessions) = plan.run(None).await;
         tables::check_answered(&acquired)?;
         let held = sessions.len();
@@ -76,7 +79,12 @@ impl Batch {
             ("clients", self.clients.to_string()),
             ("duration", format!("{:?}", self.duration)),
         ]);
-        let figures = json!({"sessions": held, "heartbeats_rate": beats.round(), "calls": report.to_json()});
+        let figures = json!({
+            "sessions": held,
+            "heartbeats_rate": beats.round(),
+            "acquiring": acquired.to_json(),
+            "calls": report.to_json(),
+        });
         output.answer(&with_machine(&Machine::this(), &settings, figures), |page| {
             let reports = std::slice::from_ref(&report);
             tables::calls(*page, reports) + &tables::used(*page, reports) + &format!("{beats:.0} heartbeats/s\n")

@@ -6,7 +6,7 @@ use clap::Args;
 use serde_json::json;
 use usher_bench::{Document, Live as Watching, Machine};
 
-use super::sessions::check_acquired;
+use super::sessions::{announce, check_acquired};
 use super::tables;
 use super::target::{Page, Target, Token, with_machine};
 use crate::cli::output::{Cell, Output, Style, remark};
@@ -88,7 +88,10 @@ impl Live {
             )));
         };
         let watched = plan.duration;
-        remark(&format!("Acquiring {} sessions …", self.sessions));
+        if let Some((_, token)) = &plan.gateway {
+            self.target.check_token(token).await?;
+        }
+        announce(self.sessions);
         let live = plan.run(rate, remark).await;
         tables::check_answered(&live.acquiring)?;
         if watched.as_secs_f64() * rate.per_second() >= 1.0 {

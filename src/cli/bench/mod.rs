@@ -19,8 +19,8 @@ use super::output::Output;
 /// Virtual clients acquire, renew and release seats. Each has its own connection, and moves to the leader (see --spread).
 /// By default, a client sends its next call when the previous one is answered. With --rate, calls are sent at that
 /// rate, even while earlier ones are unanswered, and latency is measured from the scheduled time. The license needs one
-/// seat per client. All seats are released at the end. The exit code is 1 if the license had too few seats or too
-/// small a budget for the work.
+/// seat per client. Without a subcommand, all seats are released at the end. The exit code is 1 if the license had too
+/// few seats or too small a budget for the work.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 #[command(after_help = "\

@@ -40,7 +40,9 @@ pub(super) struct Sessions {
 impl Sessions {
     pub(super) async fn run(self, output: Output) -> Answered {
         let plan = acquiring(&self.target, self.count, self.clients)?;
-        let (mut report, sessions) = plan.run(self.target.used().await?).await;
+        let used = self.target.used().await?;
+        announce(self.count);
+        let (mut report, sessions) = plan.run(used).await;
         tables::check_answered(&report)?;
         if let Some(path) = &self.save {
             let mut lines: String = sessions.iter().flat_map(|id| [id, "\n"]).collect();
@@ -61,6 +63,13 @@ impl Sessions {
         })?;
         check_acquired(sessions.len() as u64, self.count)
     }
+}
+
+/// Says that seats are about to be taken, and are not released.
+pub(super) fn announce(count: u64) {
+    remark(&format!(
+        "Acquiring {count} sessions, which keep their seats until they expire …"
+    ));
 }
 
 /// Fails a measurement that has fewer sessions than it was to have.

@@ -31,10 +31,25 @@ pub(super) fn check_answered(report: &Report) -> anyhow::Result<()> {
     if errors.is_empty() {
         bail!("no call was answered in time; use a longer --duration");
     }
+    let advice = report.errors.keys().find_map(|code| advice(code));
     bail!(
-        "no call succeeded: {}; check --url and --license-key",
-        errors.join(", ")
+        "no call succeeded: {}; {}",
+        errors.join(", "),
+        advice.unwrap_or("check --url and --license-key")
     )
+}
+
+/// What to do about an error that neither a wrong address nor a wrong key explains.
+fn advice(code: &str) -> Option<&'static str> {
+    Some(match code {
+        "SEAT_LIMIT_REACHED" => {
+            "the license has no free seat. Give it more seats, or end all its sessions with `usher license end-sessions`"
+        }
+        "RATE_LIMITED" | "MEMORY_FULL" => "`usher cluster limits` shows the limits",
+        "NO_LEADER" => "`usher status` shows which nodes are available",
+        "SESSION_EXPIRED" => "the sessions have ended before their heartbeats. Use a plan with a longer --ttl",
+        _ => return None,
+    })
 }
 
 pub(super) fn ms(span: Duration) -> Cell {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use anyhow::{Context, bail};
 use clap::Args;
 use serde_json::{Map, Value, json};
-use usher_bench::{Document, Machine, Nodes, Used};
+use usher_bench::{Batch, Document, Machine, Nodes, Used};
 
 use crate::cli::output::remark;
 use crate::cli::secret::Secret;
@@ -16,6 +16,10 @@ use crate::cli::{Failure, parse};
 
 /// The beginning of every report.
 const HTML: &str = "<!doctype html>";
+
+/// What to do about a refused token.
+const NEEDS_TOKEN: &str =
+    "pass one of this cluster with --token. To create it, run `usher token create bench --scope heartbeats`";
 
 /// The nodes and the license.
 #[derive(Debug, Clone, Args)]
@@ -74,6 +78,14 @@ impl Target {
         )?));
         used.check().await?;
         Ok(Some(used))
+    }
+
+    /// Checks that the nodes accept batches with this token, before any seat is acquired.
+    pub(super) async fn check_token(&self, token: &str) -> anyhow::Result<()> {
+        match Batch::refusal(&self.nodes()?, token).await {
+            Some(code) => bail!("the token was refused ({code}); {NEEDS_TOKEN}"),
+            None => Ok(()),
+        }
     }
 
     pub(super) fn settings(&self) -> Vec<(&'static str, String)> {
