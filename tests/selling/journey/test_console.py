@@ -60,7 +60,10 @@ def test_the_vendor_goes_from_the_overview_to_the_unpaid_invoice(shop: Shop, tab
     expect(tab.page.get_by_role("table", name="Invoices")).to_contain_text(re.compile("open.*paid"))
     tab.inspect_either_size("customer")
 
+    delayed: list[Route] = []
+
     def slowly(route: Route) -> None:
+        delayed.append(route)
         tab.page.wait_for_timeout(500)
         route.fallback()
 
@@ -68,6 +71,7 @@ def test_the_vendor_goes_from_the_overview_to_the_unpaid_invoice(shop: Shop, tab
     tab.intercept_once("**/assets/LicenseDetail-*.js", slowly)
     customer = tab.page.get_by_role("heading", level=1).element_handle()
     tab.follow("Studio Pro")
+    assert delayed
     assert not customer.is_visible()
     expect(tab.page.get_by_role("listitem").filter(has_text="License created")).to_contain_text("Stripe")
     tab.inspect_either_size("failed-license")
