@@ -1,6 +1,6 @@
 //! `usher bench`: correct counts, and no sessions left behind unless requested.
 
-use crate::usher::Dev;
+use crate::usher::{Dev, wait_for};
 
 fn in_use(dev: &Dev) -> u64 {
     let licenses = dev.usher("license list -o json").expect_code(0).json();
@@ -89,6 +89,19 @@ fn a_refused_token_is_found_before_any_seat_is_acquired() {
         }
     }
     assert_eq!(in_use(&dev), 0);
+}
+
+#[test]
+fn batches_for_ended_sessions_are_a_failure() {
+    let dev = Dev::start();
+    std::thread::scope(|threads| {
+        let bench = threads.spawn(|| dev.usher("bench batch --sessions 2 --duration 60s"));
+        wait_for("the sessions", || (in_use(&dev) == 2).then_some(()));
+        dev.usher(&format!("license end-sessions {}", dev.fact("license_key")))
+            .expect_code(0);
+        let err = bench.join().unwrap().expect_code(1).err;
+        assert!(err.contains("sessions have ended"), "{err}");
+    });
 }
 
 #[test]

@@ -40,6 +40,9 @@ pub struct Batch {
 }
 
 impl Batch {
+    /// The name of the error for a session that has ended. Its client stops, because a refusal costs less than a renewal.
+    pub const NOT_KEPT: &str = "session not kept";
+
     /// The code with which the nodes refuse batches with this token, if they do. Sends an empty batch.
     pub async fn refusal(nodes: &Arc<Nodes>, token: &str) -> Option<String> {
         let mut refusal = None;
@@ -48,7 +51,7 @@ impl Batch {
             match wire.send(Method::PUT, PATH, batch_body(&[])).await {
                 Ok(answer) if answer.status == 200 => return None,
                 Ok(answer) if matches!(answer.status, 401 | 403) => {
-                    refusal = Some(code_of(answer.status, &answer.body))
+                    refusal = Some(code_of(answer.status, &answer.body));
                 }
                 // The measurement reports a node that is not available.
                 Ok(_) | Err(_) => {}
@@ -87,8 +90,9 @@ async fn beat(mut wire: Wire, measure: Arc<Measure>, number: usize, bodies: Vec<
         let why = match wire.send(Method::PUT, PATH, body.clone()).await {
             Ok(answer) if answer.status == 200 => {
                 measure.answered(number, Kind::Batch, answer.node, begun);
-                for _ in kept(&answer.body).filter(|kept| !kept) {
-                    measure.failed(number, begun, "session not kept");
+                if kept(&answer.body).any(|kept| !kept) {
+                    measure.failed(number, begun, Batch::NOT_KEPT);
+                    return;
                 }
                 continue;
             }

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use anyhow::anyhow;
 use clap::Args;
 use serde_json::json;
 use usher_bench::{Batch as Beating, Machine};
@@ -69,6 +70,10 @@ impl Batch {
             used,
         };
         let report = batch.run().await;
+        if report.errors.contains_key(Beating::NOT_KEPT) {
+            let advice = "If they expired, use fewer --sessions or a plan with a longer ttl";
+            return Err(anyhow!("sessions have ended during the measurement, so it has no result. {advice}").into());
+        }
         tables::check_answered(&report)?;
         let per_call = usize::try_from(self.per_call)?.min(held);
         let beats = report.rate() * f64::from(u32::try_from(per_call)?);
