@@ -65,7 +65,7 @@ async fn fill_from(peers: &Arc<Peers>, peer: NodeId, history: &StateFile) -> io:
             let Answer::Audit(bytes) = answer else {
                 return Err(io::ErrorKind::InvalidData.into());
             };
-            let segment = Segment::from_bytes(&bytes).map_err(io::Error::other)?;
+            let segment = Segment::from_bytes(&bytes).map_err(|error| error.in_copy("it will be requested again"))?;
             if segment.range().end <= gap.start {
                 break;
             }

@@ -88,7 +88,8 @@ impl Client {
         let bytes = snapshot.snapshot.bytes().ok();
         tracing::info!(peer = %self.to, bytes, "sending a snapshot");
         let mut reader = snapshot.snapshot.reader();
-        while let Some(chunk) = reader.next().await.map_err(io::Error::other)? {
+        let unreadable = |error: storage::Error| error.in_copy("restart this node, which then builds a new snapshot");
+        while let Some(chunk) = reader.next().await.map_err(unreadable)? {
             self.go_on(Request::SnapshotChunk(chunk)).await?;
         }
         // Checking and installing a million rows takes seconds, on a slow disk more. A peer reports while it is busy.

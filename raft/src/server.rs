@@ -332,11 +332,8 @@ enum Receiving {
 
 async fn install(raft: Raft, peers: Arc<Peers>, vote: Vote, incoming: Incoming) -> io::Result<Answer> {
     tracing::info!("the snapshot has arrived; checking it");
-    let snapshot = incoming.finish().await.map_err(|error| match error {
-        // The error's advice is for a node whose own data is damaged.
-        storage::Error::Corrupt { what, .. } => io::Error::other(format!("the snapshot has arrived damaged: {what}")),
-        error => io::Error::other(error),
-    })?;
+    let snapshot = incoming.finish().await;
+    let snapshot = snapshot.map_err(|error| error.in_copy("the leader will send it again"))?;
     peers
         .fence
         .before_snapshot(snapshot.applied_index())

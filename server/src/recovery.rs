@@ -173,7 +173,7 @@ impl Recovery {
             tracing::info!("recover.epoch has no effect any more and can be removed");
             return Ok(());
         }
-        if notes::read(disk, SPENT).await? == Some(number.to_string()) {
+        if notes::values::<u64>(disk, SPENT).await?.contains(&number) {
             tracing::warn!(
                 "recover.epoch is ignored, because it was refused or was set before this node joined. {AGAIN}"
             );

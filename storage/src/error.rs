@@ -199,6 +199,14 @@ impl Error {
         }
     }
 
+    /// Replaces the advice for damage. The usual one is wrong for a copy, such as a backup or a snapshot.
+    pub fn in_copy(self, advice: &str) -> io::Error {
+        match self {
+            Self::Corrupt { file, what } => io::Error::other(format!("{file} is damaged: {what}; {advice}")),
+            other => io::Error::other(other),
+        }
+    }
+
     /// The error that every later call gets after this failure.
     pub(crate) fn stopped(&self) -> Self {
         match self {
@@ -219,5 +227,20 @@ pub(crate) trait Context<T> {
 impl<T, E: Into<redb::Error>> Context<T> for Result<T, E> {
     fn context(self, file: &str, operation: &'static str) -> Result<T, Error> {
         self.map_err(|source| Error::engine(file, operation, source))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_damaged_copy_is_no_reason_to_replace_the_node() {
+        let damage = Error::corrupt("the backup", "it ends early");
+        assert!(damage.to_string().contains("usher join --replace"));
+        let said = damage.in_copy("use another").to_string();
+        assert_eq!(said, "the backup is damaged: it ends early; use another");
+        let full = Error::io("state.redb", "write", io::ErrorKind::StorageFull.into());
+        assert_eq!(full.to_string(), full.in_copy("use another").to_string());
     }
 }

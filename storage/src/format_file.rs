@@ -83,7 +83,9 @@ pub(crate) fn find(disk: &dyn Disk) -> Result<Option<(u32, StoreId)>, Error> {
 pub(crate) fn parse(text: &str) -> Result<(u32, StoreId), Error> {
     let mut lines = text.lines();
     if lines.next() != Some(TITLE) {
-        return Err(not_ours(format!("its {FILE} file does not begin with \"{TITLE}\"")));
+        return Err(not_ours(format!(
+            "its {FILE} file does not begin with \"{TITLE}\"; put this node's file back, or choose another directory"
+        )));
     }
     let number = |line: &str| line.strip_prefix("format ")?.parse::<u32>().ok();
     let format = match lines.next().and_then(number) {

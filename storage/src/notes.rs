@@ -1,5 +1,6 @@
 //! Small text files in which a node remembers facts about itself that are not replicated. Earlier releases ignore them.
 
+use std::str::FromStr;
 use std::sync::Arc;
 
 use crate::disk::{Disk, Lane, run};
@@ -31,6 +32,22 @@ pub async fn read(disk: &Arc<dyn Disk>, name: &'static str) -> Result<Option<Str
         Ok(Some(String::from_utf8_lossy(&bytes).into_owned()))
     })
     .await
+}
+
+/// Reads a note that has a value on each line. There are none if it does not exist.
+///
+/// # Errors
+///
+/// [`Error::Corrupt`] if it is empty or has another line: a note gets its name only when it is complete.
+pub async fn values<T: FromStr>(disk: &Arc<dyn Disk>, name: &'static str) -> Result<Vec<T>, Error> {
+    let Some(text) = read(disk, name).await? else {
+        return Ok(Vec::new());
+    };
+    if text.is_empty() {
+        return Err(Error::corrupt(name, "it has 0 bytes"));
+    }
+    let values: Result<_, _> = text.lines().map(str::parse).collect();
+    values.map_err(|_| Error::corrupt(name, "it has an invalid line"))
 }
 
 /// Creates or replaces a note in one step. It is durable when this returns.

@@ -287,24 +287,38 @@ fn a_node_without_its_log_or_state_does_not_start_with_its_old_identity() {
 
 #[test]
 fn a_node_with_a_damaged_file_names_its_directory_and_the_next_commands() {
-    for (file, len, why) in [
-        ("state.redb", 8192, "it has failed an integrity check"),
-        ("state.redb", 0, "it has 0 bytes"),
-        ("raft-log.redb", 0, "it has 0 bytes"),
+    let directory = directory();
+    let data = shown(&directory.path().join("data"));
+    usher(&format!("init --data {data}")).expect_code(0);
+    // A node that overlooks the damage ends too, because its peer port is taken.
+    let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let (port, peer) = (reserve_ports(), taken.local_addr().unwrap());
+    let server = format!("server --api-listen 127.0.0.1:{port} --peer-listen {peer}");
+    let (server, recover) = (server.as_str(), "cluster recover --dry-run");
+    for (line, file, content, why) in [
+        (server, "SEEN-EPOCH", "", "it has 0 bytes"),
+        (server, "REFUSED-EPOCHS", "text", "it has an invalid line"),
+        (server, "LOG-END", "text", "it has an invalid line"),
+        (server, "FORMING", "", "it has 0 bytes"),
+        (server, "raft-log.redb", "", "it has 0 bytes"),
+        (server, "state.redb", "", "it has 0 bytes"),
+        (server, "state.redb", "text", "it has failed an integrity check"),
+        (recover, "state.redb", "", "it has 0 bytes"),
     ] {
-        let directory = directory();
-        let data = shown(&directory.path().join("data"));
-        usher(&format!("init --data {data}")).expect_code(0);
-        let damaged = std::fs::File::options().write(true).open(format!("{data}/{file}"));
-        damaged.unwrap().set_len(len).unwrap();
-        let line = format!("server --data {data} --api-listen 127.0.0.1:{}", reserve_ports());
-        let err = usher(&line).expect_code(1).err;
+        let path = format!("{data}/{file}");
+        let sound = std::fs::read(&path);
+        std::fs::write(&path, content).unwrap();
+        let err = usher(&format!("{line} --data {data}")).expect_code(1).err;
         for said in [
             format!("{file} in {data} is damaged: {why}"),
             format!("usher join --replace 1 --data {data}"),
             format!("usher backup restore --data {data}"),
         ] {
             assert!(err.contains(&said), "{said}: {err}");
+        }
+        match sound {
+            Ok(bytes) => std::fs::write(&path, bytes).unwrap(),
+            Err(_) => std::fs::remove_file(&path).unwrap(),
         }
     }
 }

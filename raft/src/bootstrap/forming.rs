@@ -18,7 +18,7 @@ pub async fn begin(disk: &Arc<dyn Disk>, discovery: &Discovery) -> Result<(), Er
 
 /// The number of voters that the cluster of a disk needs; `None` if it is not forming.
 pub async fn voters_needed(disk: &Arc<dyn Disk>) -> Result<Option<usize>, Error> {
-    Ok(notes::read(disk, FORMING).await?.and_then(|count| count.parse().ok()))
+    Ok(notes::values(disk, FORMING).await?.pop())
 }
 
 /// Removes the mark. The data is never deleted automatically afterwards.

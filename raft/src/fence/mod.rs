@@ -77,9 +77,7 @@ pub(crate) async fn recorded_exclusion(disk: &Arc<dyn Disk>) -> Result<Option<Ex
 
 /// The highest number of another epoch that the node of a disk has seen.
 pub(crate) async fn seen_epoch(disk: &Arc<dyn Disk>) -> Result<Option<u16>, storage::Error> {
-    Ok(notes::read(disk, SEEN)
-        .await?
-        .and_then(|number| number.trim().parse().ok()))
+    Ok(notes::values(disk, SEEN).await?.pop())
 }
 
 /// Lets the node of a disk start again: it becomes the first node of a new epoch.
@@ -91,19 +89,19 @@ impl Fence {
     /// Starts a run, with what earlier ones have recorded.
     pub(crate) async fn open(me: NodeId, seams: Seams, log: Log, machine: Machine) -> Result<Self, storage::Error> {
         let excluded = recorded_exclusion(&seams.disk).await?;
-        let log_end = notes::read(&seams.disk, LOG_END).await?;
-        let refused = notes::read(&seams.disk, REFUSED).await?.unwrap_or_default();
+        let log_end = notes::values(&seams.disk, LOG_END).await?.pop();
+        let refused = notes::values::<EpochId>(&seams.disk, REFUSED).await?;
         let seen_epoch = seen_epoch(&seams.disk).await?;
         Ok(Self {
             me,
             run: seams.entropy.next_u64(),
             started_ms: seams.clock.boot_ms(),
-            earlier_log_end: log_end.and_then(|index| index.parse().ok()).unwrap_or(0),
+            earlier_log_end: log_end.unwrap_or(0),
             seams,
             log,
             machine,
             known: Mutex::new(Known {
-                refused: refused.lines().filter_map(|line| line.parse().ok()).collect(),
+                refused: refused.into_iter().collect(),
                 seen_epoch,
                 ..Known::default()
             }),

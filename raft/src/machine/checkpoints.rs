@@ -7,7 +7,7 @@ use storage::checkpoint::Checkpoint;
 
 use super::Machine;
 use crate::holds::Holder;
-use crate::stored::{damaged, encode};
+use crate::stored::encode;
 
 /// The interval between checkpoints.
 const CHECKPOINT_EVERY: Duration = Duration::from_secs(1);
@@ -88,8 +88,10 @@ impl Machine {
         }
         if self.shared.state.is_poisoned() {
             // An entry was applied partially. The previous checkpoint is consistent and must remain the newest.
-            let error = io::Error::other("applying an entry panicked");
-            return Err(damaged("the ledger in memory", &error));
+            return Err(storage::Error::Refused {
+                file: "the ledger in memory".to_owned(),
+                what: "applying an entry panicked".to_owned(),
+            });
         }
         let checkpoint = {
             let mut state = self.state_for(Holder::Checkpoint, "checkpoint");

@@ -20,6 +20,7 @@ use usher_node::signer::is_of_site;
 
 use crate::cli::node::Settings;
 use crate::cli::output::{Output, remark};
+use crate::cli::server::{check_whole, explain_damage, how_to_replace};
 use crate::cli::{Answered, Failure, parse};
 
 /// Continue the cluster from this stopped node after the majority was lost, or set its clock back
@@ -60,10 +61,12 @@ impl Recover {
         let data = config.data_dir();
         let keys = KeyFile::load(&data)?;
         let seams = Seams::system(Arc::new(Directory::open(&data)?));
-        crate::cli::server::check_whole(&*seams.disk, &data, &keys)?;
+        check_whole(&*seams.disk, &data, &keys)?;
         let now = || At::from_ms(seams.clock.unix_ms());
         remark("Reading the log and asking the other members…");
-        let recovery = Recovery::open(&keys.identity, seams.clone(), &ServerConfig::of(&config)).await?;
+        let recovery = Recovery::open(&keys.identity, seams.clone(), &ServerConfig::of(&config))
+            .await
+            .map_err(|error| explain_damage(error, &data, &how_to_replace(&data, &keys)))?;
         recovery.check().await?;
         let plan = recovery.plan();
         self.check_time(&plan, &keys, now())?;

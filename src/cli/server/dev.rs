@@ -71,7 +71,7 @@ async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals
     let mut server_config = ServerConfig::of(config);
     // The peer port uses any free port, and no other node needs to know it.
     server_config.advertise = None;
-    let advice = "Remove the directory to start with an empty server";
+    let advice = "Choose another --data to start with an empty server";
     let mut server = Running::start(server_config, &keys, surroundings)
         .await
         .map_err(|error| explain_damage(error, &place.files, advice))?;
@@ -115,8 +115,8 @@ async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals
 fn check_whole(disk: &Directory, data: &Path) -> anyhow::Result<()> {
     if let Some(gone) = gone(disk)? {
         bail!(
-            "--data: {gone} is missing from {0}, and with it the licenses and sessions; restore it, or remove {0} to start \
-             with an empty server",
+            "--data: {gone} is missing from {}, and with it the licenses and sessions; restore it, or choose another \
+             directory to start with an empty server",
             data.display()
         );
     }

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{anyhow, bail};
-use raft::StartError;
+use raft::{EpochError, StartError};
 use storage::disk::Disk;
 use storage::{Contents, Error as StorageError};
 use usher_node::keys::KeyFile;
@@ -33,14 +33,18 @@ pub(in crate::cli) fn check_whole(disk: &dyn Disk, data: &Path, keys: &KeyFile) 
     );
 }
 
-/// If a start has failed because of a damaged file, says where it is and what to do. Other errors stay as they are.
-pub(super) fn explain_damage(error: anyhow::Error, data: &Path, advice: &str) -> anyhow::Error {
+/// If a node's data could not be opened because of a damaged file, says where it is and what to do. Other errors stay as they are.
+pub(in crate::cli) fn explain_damage(error: anyhow::Error, data: &Path, advice: &str) -> anyhow::Error {
+    let ((Some(StartError::Storage(cause)), _) | (_, Some(EpochError::Storage(cause)))) =
+        (error.downcast_ref::<StartError>(), error.downcast_ref::<EpochError>())
+    else {
+        return error;
+    };
     let data = data.display();
-    match error.downcast_ref() {
-        Some(StartError::Storage(StorageError::Corrupt { file, what })) => {
-            anyhow!("{file} in {data} is damaged: {what}. {advice}")
-        }
-        Some(StartError::Storage(StorageError::Panicked { file, message })) => {
+    match cause {
+        StorageError::Corrupt { file, what } => anyhow!("{file} in {data} is damaged: {what}. {advice}"),
+        StorageError::Missing { file } => anyhow!("{file} is missing from {data}. {advice}"),
+        StorageError::Panicked { file, message } => {
             anyhow!("{file} in {data} is probably damaged: the storage engine failed ({message}). {advice}")
         }
         _ => error,
@@ -48,11 +52,20 @@ pub(super) fn explain_damage(error: anyhow::Error, data: &Path, advice: &str) ->
 }
 
 /// The commands that give a node its data back.
-pub(super) fn how_to_replace(data: &Path, keys: &KeyFile) -> String {
+pub(in crate::cli) fn how_to_replace(data: &Path, keys: &KeyFile) -> String {
     format!(
-        "Move {data} away and let the node join as a new one:\n\n  usher join --replace {node} --data {data} --token … \
-         ADDRESS\n\nTo create the token, run `usher cluster join-token` on a running node. If this is the only node, \
-         restore a backup instead:\n\n  usher backup restore --data {data} --key-file … LOCATION",
+        "Move {data} away.
+
+If a majority of the nodes still runs, let this one join again. With the [bootstrap] settings, it does that when it starts
+with an empty directory or volume. Otherwise, get a token from `usher cluster join-token` and run:
+
+  usher join --replace {node} --data {data} --token … ADDRESS
+
+If the majority is lost, run `usher cluster recover` on a node with undamaged data.
+
+If this is the only node, restore a backup:
+
+  usher backup restore --data {data} --key-file … --now TIME LOCATION",
         data = data.display(),
         node = keys.identity.node.get(),
     )

@@ -24,7 +24,7 @@ mod empty;
 mod lost_data;
 mod systemd;
 
-pub(super) use lost_data::check_whole;
+pub(super) use lost_data::{check_whole, explain_damage, how_to_replace};
 
 /// Run a node of a cluster
 ///
@@ -93,7 +93,10 @@ async fn run(config: &Config) -> Answered {
         }
         let file = KeyFile::load(&data)?;
         check_whole(&*seams.disk, &data, &file)?;
-        recovery::follow_setting(config.epoch_to_begin(), &file.identity, &seams, &settings).await?;
+        let explain = |error| explain_damage(error, &data, &how_to_replace(&data, &file));
+        recovery::follow_setting(config.epoch_to_begin(), &file.identity, &seams, &settings)
+            .await
+            .map_err(explain)?;
         if is_automatic {
             // A client on this machine needs it as soon as the node is ready.
             super::init::write_ca_file(&data, &file.identity)?;
@@ -104,7 +107,6 @@ async fn run(config: &Config) -> Answered {
             signals.stop.wait().await;
         };
         let started = Running::unseal(settings.clone(), &file, &keeper, seams.clone(), while_sealed);
-        let explain = |error| lost_data::explain_damage(error, &data, &lost_data::how_to_replace(&data, &file));
         let Some((mut server, keys)) = Box::pin(started).await.map_err(explain)? else {
             return Ok(());
         };

@@ -78,13 +78,14 @@ pub async fn load(reader: &mut Reader, disk: Arc<dyn Disk>, progress: Progress<'
     let keys = Keys::parse(&zeroize::Zeroizing::new(keys.unwrap_or_default())).context("the keys in the backup")?;
     Signer::of(&keys)?;
 
+    let unusable = |error: storage::Error| anyhow!("{file}: {}", error.in_copy("use an earlier backup"));
     let mut import = Import::begin(disk).await?;
     while let Some(part) = reader.next().await.with_context(|| file.clone())? {
-        import.write(part).await?;
+        import.write(part).await.map_err(unusable)?;
         progress("loading", percent(reader.position(), reader.file().size()));
     }
     progress("checking", 0);
-    let imported = Box::pin(import.finish()).await?;
+    let imported = Box::pin(import.finish()).await.map_err(unusable)?;
     progress("checking", 50);
     let ledger = &imported.ledger;
     ensure!(
