@@ -203,6 +203,7 @@ fn too_few_seats_for_live_sessions_are_a_failure() {
         .usher("bench live --sessions 20 --interval 1s --clients 3")
         .expect_code(1);
     assert!(ended.err.contains("too few seats"), "{}", ended.err);
+    assert!(ended.err.contains("SEAT_LIMIT_REACHED"), "{}", ended.err);
 }
 
 #[test]

@@ -127,17 +127,21 @@ impl Live {
             used: before.end().await,
             ..acquiring.report(&self.nodes, self.clients, begun_unix_ms)
         };
-        progress(&format!(
-            "{taken} sessions are live; sending heartbeats for {:?} …",
+        // Without a session there is nothing to measure.
+        let watched = if taken == 0 {
+            Duration::ZERO
+        } else {
+            progress(&format!(
+                "{taken} sessions are live; sending heartbeats for {:?} …",
+                self.duration
+            ));
             self.duration
-        ));
+        };
         let before = Used::begin(self.used.as_ref()).await;
         let (begin, begun_unix_ms) = (Instant::now(), SystemClock.unix_ms());
         let beating = Arc::new(Measure::of_due(begin, self.duration, self.nodes.len()));
         // The measurement is set first, because clients check for the end before they read it.
         let _ = keepers.beating.set(Arc::clone(&beating));
-        // Without a session there is nothing to measure.
-        let watched = if taken == 0 { Duration::ZERO } else { self.duration };
         keepers.tickets.count(begin, begin + watched);
         sleep_until(begin + watched).await;
         let used = before.end().await;
@@ -212,8 +216,7 @@ impl Keepers {
 
     /// Sends heartbeats for single sessions.
     async fn keep(&self, mut client: VirtualClient) {
-        while let Some(ticket) = self.tickets.take() {
-            sleep_until(ticket.due).await;
+        while let Some(ticket) = self.tickets.next_due().await {
             let at = self.first(ticket);
             // A session that is not acquired yet is due in the next round. A lost one is skipped.
             let id = self.acquired.read(at, 1, |ids| ids.next().map(str::to_owned));
@@ -241,8 +244,7 @@ impl Keepers {
 
     /// Sends heartbeats in batches.
     async fn keep_batches(&self, mut wire: Wire, number: usize) {
-        while let Some(ticket) = self.tickets.take() {
-            sleep_until(ticket.due).await;
+        while let Some(ticket) = self.tickets.next_due().await {
             let from = self.first(ticket);
             let count = self.per_call.min(self.sessions - from);
             let (body, beats) = self.acquired.read(from, count, |ids| {

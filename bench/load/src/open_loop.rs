@@ -10,7 +10,7 @@ use std::time::Duration;
 use hdrhistogram::Histogram;
 use raft::seams::{Clock, SystemClock};
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::call::LATENCY_MAX_US;
 use crate::client::VirtualClient;
@@ -114,8 +114,7 @@ async fn take_turns(mut client: VirtualClient, mix: Mix, tickets: Arc<Tickets>) 
     // This client holds the last seat until the end, so that the others are refused.
     let asks = |client: &VirtualClient| mix != Mix::Refused || !client.holds();
     while asks(&client) {
-        let Some(ticket) = tickets.take() else { break };
-        sleep_until(ticket.due).await;
+        let Some(ticket) = tickets.next_due().await else { break };
         if tickets.sent(ticket).is_some() {
             client.step(mix, ticket.due).await;
         }
@@ -187,8 +186,22 @@ impl Tickets {
         self.counted.get().map(|(_, end)| *end)
     }
 
-    /// The next call; `None` at the end of the schedule.
-    pub(crate) fn take(&self) -> Option<Ticket> {
+    /// Takes the next call and waits until it is due; `None` at the end of the schedule.
+    pub(crate) async fn next_due(&self) -> Option<Ticket> {
+        const LOOK_EVERY: Duration = Duration::from_millis(250);
+        let ticket = self.take()?;
+        // The end may be set in the meantime, and lie hours before this call.
+        while self.end().is_none() && Instant::now() + LOOK_EVERY < ticket.due {
+            sleep(LOOK_EVERY).await;
+        }
+        if self.end().is_some_and(|end| end <= ticket.due) {
+            return None;
+        }
+        sleep_until(ticket.due).await;
+        Some(ticket)
+    }
+
+    fn take(&self) -> Option<Ticket> {
         loop {
             let ticket = {
                 let mut plan = self.plan.lock().unwrap_or_else(PoisonError::into_inner);
@@ -259,7 +272,7 @@ impl Tickets {
 
 #[cfg(test)]
 mod tests {
-    use tokio::time::{advance, sleep};
+    use tokio::time::advance;
 
     use super::*;
 
@@ -280,8 +293,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_client_that_is_free_in_time_sends_everything_in_time() {
         let tickets = tickets(100.0);
-        while let Some(ticket) = tickets.take() {
-            sleep_until(ticket.due).await;
+        while let Some(ticket) = tickets.next_due().await {
             assert!(tickets.sent(ticket).is_some());
         }
         let offered = offered(&tickets);
@@ -292,8 +304,7 @@ mod tests {
     async fn what_nobody_was_free_for_is_counted_and_not_dropped() {
         let tickets = tickets(100.0);
         let mut sent_in_time = 0;
-        while let Some(ticket) = tickets.take() {
-            sleep_until(ticket.due).await;
+        while let Some(ticket) = tickets.next_due().await {
             assert!(tickets.sent(ticket).is_some());
             sent_in_time += u64::from(ticket.number >= 100);
             // A single client, which needs two intervals of the schedule per call.
@@ -310,6 +321,19 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn no_client_waits_for_a_call_after_an_end_that_is_set_later() {
+        let (rate, start) = (Rate::new(0.1).expect("calls can come at it"), Instant::now());
+        let tickets = Tickets::new(Schedule::new(rate, Arrivals::Fixed, 1), start);
+        let client = || async { (tickets.next_due().await.is_some(), start.elapsed().as_secs()) };
+        let end = async {
+            sleep(SECOND).await;
+            tickets.count(start + SECOND, start + 15 * SECOND);
+        };
+        let (first, second, third, ()) = tokio::join!(client(), client(), client(), end);
+        assert_eq!([first, second, third], [(true, 0), (true, 10), (false, 1)]);
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn calls_left_over_from_the_warm_up_can_be_kept() {
         let (skipping, keeping) = (tickets(100.0), tickets(100.0).without_skips());
         advance(2 * SECOND).await;
@@ -321,8 +345,7 @@ mod tests {
     async fn a_stall_makes_every_call_late_that_was_due_in_it() {
         let tickets = tickets(100.0);
         let mut stalled = false;
-        while let Some(ticket) = tickets.take() {
-            sleep_until(ticket.due).await;
+        while let Some(ticket) = tickets.next_due().await {
             assert!(tickets.sent(ticket).is_some());
             if ticket.number == 150 && !stalled {
                 stalled = true;

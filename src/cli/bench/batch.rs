@@ -94,6 +94,6 @@ impl Batch {
             let reports = std::slice::from_ref(&report);
             tables::calls(*page, reports) + &tables::used(*page, reports) + &format!("{beats:.0} heartbeats/s\n")
         })?;
-        check_acquired(held as u64, self.sessions)
+        check_acquired(&acquired, held as u64, self.sessions)
     }
 }

@@ -128,7 +128,7 @@ impl Live {
                     ("sessions lost", bad(live.lost)),
                 ])
         })?;
-        check_acquired(live.sessions, self.sessions)?;
+        check_acquired(&live.acquiring, live.sessions, self.sessions)?;
         if live.lost > 0 { Err(Failure::Code(1)) } else { Ok(()) }
     }
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::Context;
 use clap::Args;
 use serde_json::json;
-use usher_bench::{Machine, Sessions as Acquiring};
+use usher_bench::{Machine, Report, Sessions as Acquiring};
 use usher_node::private_files;
 
 use super::tables;
@@ -61,7 +61,7 @@ impl Sessions {
                 + &tables::used(*page, reports)
                 + &format!("{} sessions are live.\n", sessions.len())
         })?;
-        check_acquired(sessions.len() as u64, self.count)
+        check_acquired(&report, sessions.len() as u64, self.count)
     }
 }
 
@@ -73,10 +73,11 @@ pub(super) fn announce(count: u64) {
 }
 
 /// Fails a measurement that has fewer sessions than it was to have.
-pub(super) fn check_acquired(acquired: u64, wanted: u64) -> Answered {
+pub(super) fn check_acquired(report: &Report, acquired: u64, wanted: u64) -> Answered {
     if acquired < wanted {
         remark(&format!(
-            "Only {acquired} of {wanted} sessions were acquired. The license may have too few seats."
+            "Only {acquired} of {wanted} sessions were acquired: {}. The license may have too few seats.",
+            tables::errors(report)
         ));
         return Err(Failure::Code(1));
     }

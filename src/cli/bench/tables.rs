@@ -23,28 +23,34 @@ pub(super) fn check_answered(report: &Report) -> anyhow::Result<()> {
     if report.answered() > 0 {
         return Ok(());
     }
-    let errors: Vec<String> = report
-        .errors
-        .iter()
-        .map(|(why, count)| format!("{why} ({count} times)"))
-        .collect();
-    if errors.is_empty() {
+    if report.errors.is_empty() {
         bail!("no call was answered in time; use a longer --duration");
     }
     let advice = report.errors.keys().find_map(|code| advice(code));
     bail!(
         "no call succeeded: {}; {}",
-        errors.join(", "),
+        errors(report),
         advice.unwrap_or("check --url and --license-key")
     )
 }
 
-/// What to do about an error that neither a wrong address nor a wrong key explains.
+/// The errors with their numbers, on one line.
+pub(super) fn errors(report: &Report) -> String {
+    let counted = report
+        .errors
+        .iter()
+        .map(|(why, count)| format!("{why} ({count} times)"));
+    counted.collect::<Vec<_>>().join(", ")
+}
+
+/// What to do about an error, if its code shows the cause.
 fn advice(code: &str) -> Option<&'static str> {
     Some(match code {
         "SEAT_LIMIT_REACHED" => {
-            "the license has no free seat. Give it more seats, or end all its sessions with `usher license end-sessions`"
+            "the license has no free seat. Give it more seats, or end all its sessions with \
+             `usher license end-sessions LICENSE`"
         }
+        "INVALID_REQUEST" => "check that --license-key is a complete license key",
         "RATE_LIMITED" | "MEMORY_FULL" => "`usher cluster limits` shows the limits",
         "NO_LEADER" => "`usher status` shows which nodes are available",
         "SESSION_EXPIRED" => "the sessions have ended before their heartbeats. Use a plan with a longer --ttl",

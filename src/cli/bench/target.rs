@@ -18,8 +18,8 @@ use crate::cli::{Failure, parse};
 const HTML: &str = "<!doctype html>";
 
 /// What to do about a refused token.
-const NEEDS_TOKEN: &str =
-    "pass one of this cluster with --token. To create it, run `usher token create bench --scope heartbeats`";
+const NEEDS_TOKEN: &str = "--token needs a token of this cluster with the scope `heartbeats` or `admin`. To create one, run \
+     `usher token create bench --scope heartbeats`";
 
 /// The nodes and the license.
 #[derive(Debug, Clone, Args)]
