@@ -150,7 +150,7 @@ pub(super) fn next_steps(restored: &Restored) -> String {
     format!(
         "Add the other nodes with `usher join`; with [bootstrap] settings, empty nodes join automatically.\n\
          Delete the old data of the former nodes; if they start with it and cannot reach the new ones,\n\
-         they grant seats too:\n\n{}",
+         they grant seats too. If one still has vendor-root.key.json, keep that file: it is in no backup.\n\n{}",
         nodes.join("\n")
     )
 }

@@ -164,7 +164,8 @@ impl Recover {
             );
         }
         if !plan.removed.is_empty() {
-            text += "\nThese nodes are removed. Delete their data directories or volumes, and take their addresses\n\
+            text += "\nThese nodes are removed. If one still has vendor-root.key.json, keep that file.\n\
+                     Delete their data directories or volumes, and take their addresses\n\
                      out of load balancers and DNS until they have joined again:\n\n";
             for node in &plan.removed {
                 let _ = writeln!(

@@ -54,10 +54,11 @@ pub(in crate::cli) fn explain_damage(error: anyhow::Error, data: &Path, advice: 
 /// The commands that give a node its data back.
 pub(in crate::cli) fn how_to_replace(data: &Path, keys: &KeyFile) -> String {
     format!(
-        "Move {data} away.
+        "If you still have this node's current data, put it back, never an older copy.
+Otherwise, move {data} away. If the server has a --config, add it to the following commands.
 
 If a majority of the nodes still runs, let this one join again. With the [bootstrap] settings, it does that when it starts
-with an empty directory or volume. Otherwise, get a token from `usher cluster join-token` and run:
+with an empty directory or volume. Without them, get a token from `usher cluster join-token` and run:
 
   usher join --replace {node} --data {data} --token … ADDRESS
 
