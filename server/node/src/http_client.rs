@@ -20,6 +20,11 @@ use crate::networks::{Networks, is_public, unwrapped};
 const CONNECT_WITHIN: Duration = Duration::from_secs(3);
 const WITHIN: Duration = Duration::from_secs(8);
 
+/// How long an idle connection is reused. A call fails if the other side closes the connection at that moment, and not
+/// every call can be repeated: a sign-in code works only once. By default, Gunicorn keeps an idle connection for 2 seconds,
+/// and Node.js and Apache for 5.
+const REUSE_WITHIN: Duration = Duration::from_secs(1);
+
 /// The maximum size of a response. Discovery documents and key sets have a few thousand bytes.
 pub const ANSWER_BYTES_MAX: usize = 256 * 1_024;
 
@@ -217,9 +222,10 @@ impl Outgoing {
     }
 }
 
-/// A client for plain HTTP does not read the system's certificates, so it also works on a machine that has none.
+/// The basis of a node's clients for other services. A client for plain HTTP does not read the system's certificates, so
+/// it also works on a machine that has none.
 pub fn builder_for(has_tls: bool) -> ClientBuilder {
-    let builder = Client::builder();
+    let builder = Client::builder().pool_idle_timeout(REUSE_WITHIN);
     if has_tls { builder } else { builder.tls_certs_only([]) }
 }
 
@@ -330,7 +336,27 @@ pub fn redirect_target(answer: &reqwest::Response) -> Option<reqwest::Url> {
 
 #[cfg(test)]
 mod tests {
+    use axum::extract::ConnectInfo;
+    use axum::{Router, serve};
+    use tokio::net::TcpListener;
+
     use super::*;
+
+    #[tokio::test]
+    async fn a_connection_is_not_reused_when_its_server_may_be_closing_it() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = Address::parse(&format!("http://{}", listener.local_addr().unwrap())).unwrap();
+        let app = Router::new().fallback(async |ConnectInfo(from): ConnectInfo<SocketAddr>| from.port().to_string());
+        tokio::spawn(serve(listener, app.into_make_service_with_connect_info::<SocketAddr>()).into_future());
+        let outgoing = Outgoing::default();
+        let own_port = async || outgoing.get_json::<u16>(&address, Credentials::Nothing).await.unwrap();
+
+        let first = own_port().await;
+        tokio::time::pause();
+        tokio::time::sleep(Duration::from_millis(1_900)).await;
+        tokio::time::resume();
+        assert_ne!(own_port().await, first);
+    }
 
     #[test]
     fn addresses_must_be_https_except_on_loopback() {

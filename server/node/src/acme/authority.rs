@@ -59,7 +59,7 @@ impl Authority {
         let unusable = |why: &dyn std::fmt::Display| Failed::new(Cause::Authority, why);
         let directory = Address::parse(&settings.directory).map_err(|error| unusable(&error))?;
         // Any directory may name HTTPS addresses.
-        let mut builder = http_client::with_limits(reqwest::Client::builder(), &directory);
+        let mut builder = http_client::with_limits(http_client::builder_for(true), &directory);
         if let Some(file) = &settings.ca_file {
             let text =
                 read_pem(file, Wanted::Certificate).map_err(|error| unusable(&format!("acme.ca_file: {error}")))?;

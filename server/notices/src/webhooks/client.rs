@@ -73,7 +73,7 @@ impl Clients {
         guard.check_literal(&url).map_err(Error::msg)?;
         let client = match &self.proxy {
             Some(proxy) if guard.is_for_proxy(&url).await.map_err(Error::msg)? => {
-                let builder = Client::builder().proxy(Proxy::all(proxy)?);
+                let builder = builder_for(true).proxy(Proxy::all(proxy)?);
                 self.proxied.get_or_try_init(|| build(builder)).await?
             }
             _ => {
