@@ -1,6 +1,8 @@
 """Real usher servers, as their owner sees them."""
 
 import contextlib
+import re
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -53,15 +55,26 @@ class ThreeNodes(Usher):
 
 
 @contextlib.contextmanager
+def warnings_printed(*nodes: Node) -> Iterator[None]:
+    """pytest shows them for a test that failed. Often, only the log says why a call to another service failed."""
+    try:
+        yield
+    finally:
+        for node in nodes:
+            for line in re.findall(r"(?m)^.*\b(?:WARN|ERROR)\b.*", node.logged())[-10:]:
+                print(node.name, line, file=sys.stderr)
+
+
+@contextlib.contextmanager
 def one_node(binary: Path, folder: Path, *settings: str) -> Iterator[OneNode]:
     """`usher server --dev`, which has the product `coditect`."""
-    with Node(binary, folder) as node:
+    with Node(binary, folder) as node, warnings_printed(node):
         yield OneNode(node, *settings)
 
 
 @contextlib.contextmanager
 def three_nodes(binary: Path, folder: Path, *settings: str) -> Iterator[ThreeNodes]:
-    with Cluster(binary, folder / "cluster") as cluster:
+    with Cluster(binary, folder / "cluster") as cluster, warnings_printed(*cluster.nodes):
         if settings:
             cluster.restart(*settings)
         yield ThreeNodes(cluster)
