@@ -72,7 +72,7 @@ impl Setup {
     }
 
     fn builder(&self, connect_within: Duration) -> reqwest::ClientBuilder {
-        let mut http = reqwest::Client::builder()
+        let mut http = usher_node::http_client::builder_for(true)
             .user_agent(concat!("usher/", env!("CARGO_PKG_VERSION")))
             // A redirect would send license keys to another server, or turn a POST into a GET.
             .redirect(Policy::none())

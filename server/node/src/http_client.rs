@@ -222,7 +222,7 @@ impl Outgoing {
     }
 }
 
-/// The basis of a node's clients for other services. A client for plain HTTP does not read the system's certificates, so
+/// The basis of the clients of nodes and commands. A client for plain HTTP does not read the system's certificates, so
 /// it also works on a machine that has none.
 pub fn builder_for(has_tls: bool) -> ClientBuilder {
     let builder = Client::builder().pool_idle_timeout(REUSE_WITHIN);
