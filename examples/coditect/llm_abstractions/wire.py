@@ -23,6 +23,8 @@ LONGEST_WAIT_SECONDS = 60.0
 LONGEST_LINE_BYTES = 32 * 1024 * 1024
 # A local model may load for minutes before its first word, and a reasoning model may think as long.
 READ_SECONDS = 600.0
+# A request fails if the server closes its idle connection at that moment. Many do so after 2 or 5 seconds.
+REUSE_SECONDS = 1.0
 RETRIED = frozenset({408, 409, 429, 500, 502, 503, 504, 529})
 _PASSING = ("overloaded_error", "rate_limit_error", "api_error", "server_error", "UNAVAILABLE", "RESOURCE_EXHAUSTED")
 # The providers have no common code for these two refusals.
@@ -77,6 +79,7 @@ class Wire:
             headers={"user-agent": "coditect-example"}
             | {name: _UNSENDABLE.sub("?", value.strip()) for name, value in (headers or {}).items()},
             timeout=httpx2.Timeout(READ_SECONDS, connect=connect_seconds),
+            limits=httpx2.Limits(keepalive_expiry=REUSE_SECONDS),
             # A proxy from the environment cannot reach a server on this machine.
             trust_env=not is_loopback(base_url),
             verify=tls.context(base_url),

@@ -6,6 +6,7 @@ import contextlib
 import socket
 import ssl
 import threading
+import time
 from pathlib import Path
 
 import pytest
@@ -16,6 +17,7 @@ from llm_abstractions.wire import Wire
 from .certificates import certificate
 
 DAMAGED = b"HTTP/1.1 200 OK\r\ncontent-encoding: gzip\r\ncontent-length: 7\r\n\r\ndamaged"
+EMPTY = b"HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n{}"
 
 
 def test_a_damaged_compressed_answer_counts_as_cut() -> None:
@@ -34,6 +36,23 @@ def test_a_damaged_compressed_answer_counts_as_cut() -> None:
             list(wire.lines("/v1/messages", {}))
         wire.close()
         thread.join()
+
+
+def test_a_server_may_close_an_idle_connection_just_as_a_request_arrives() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+
+        def answer() -> None:
+            for _ in range(2):
+                with server.accept()[0] as connection:
+                    connection.recv(65_536)
+                    connection.sendall(EMPTY)
+                    connection.recv(65_536)
+
+        threading.Thread(target=answer, daemon=True).start()
+        with contextlib.closing(Wire("Ollama", f"http://127.0.0.1:{server.getsockname()[1]}")) as wire:
+            assert wire.get("/api/tags") == {}
+            time.sleep(1.1)
+            assert wire.get("/api/tags") == {}
 
 
 @pytest.mark.parametrize(
