@@ -122,6 +122,7 @@ clean: ## Remove all build output
 
 ##@ Tests
 
+test: export PYTEST_ADDOPTS += -m "not root"
 test: ## Run the lints and the main tests; needs no root
 	$(RUN_TIER)
 

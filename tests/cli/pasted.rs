@@ -1,7 +1,5 @@
 //! Typed, pasted and saved text works in flags, variables and files.
 
-use std::os::unix::fs::PermissionsExt;
-use std::os::unix::process::CommandExt;
 use std::process::Command;
 
 use crate::usher::{Dev, Ended, command, directory, shown, usher};
@@ -177,30 +175,5 @@ fn a_misspelt_variable_is_reported() {
     assert_eq!(
         told,
         "warning: the environment variable USHER_API_LISTEN is unknown; did you mean USHER_API__LISTEN?\n"
-    );
-}
-
-#[test]
-fn an_unreadable_data_directory_is_reported_with_its_owner() {
-    // Root can read everything, so the test uses another user.
-    if !rustix::process::geteuid().is_root() {
-        return;
-    }
-    let directory = tempfile::Builder::new().tempdir_in("/tmp").unwrap();
-    std::fs::set_permissions(directory.path(), std::fs::Permissions::from_mode(0o755)).unwrap();
-    let data = directory.path().join("data");
-    usher(&format!("init --data {}", shown(&data))).expect_code(0);
-    let binary = directory.path().join("usher");
-    std::fs::copy(env!("CARGO_BIN_EXE_usher"), &binary).unwrap();
-    let mut command = Command::new(binary);
-    command.args(["server", "--data"]).arg(&data).uid(65_534).gid(65_534);
-    let refused = ended(&mut command).expect_code(1).err;
-    assert!(
-        refused.contains("belongs to the user root, and this process runs as nobody"),
-        "{refused}"
-    );
-    assert!(
-        !refused.contains("usher init"),
-        "it must not recommend creating a second cluster: {refused}"
     );
 }

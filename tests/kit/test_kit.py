@@ -17,6 +17,14 @@ def test_a_command_has_only_loopback() -> None:
     assert [line.split()[0] for line in links.splitlines()] == ["lo"]
 
 
+@pytest.mark.root
+def test_a_user_stays_that_user_and_obeys_permissions() -> None:
+    as_user = ("setpriv", "--reuid=51001", "--regid=51001", "--clear-groups")
+    commands = 'id -u; file=$(mktemp); chmod 0 "$file"; cat "$file" || echo refused; rm -f "$file"'
+    script = ("bash", "-c", WITHOUT_NETWORK.read_text(encoding="utf-8"), "without-network.sh")
+    assert try_command(*as_user, *script, "sh", "-c", commands, cwd=Path("/")).stdout == "51001\nrefused\n"
+
+
 def test_a_command_does_not_run_without_a_namespace(tmp_path: Path) -> None:
     (tmp_path / "unshare").write_text("#!/bin/sh\necho not permitted >&2; exit 1\n")
     (tmp_path / "unshare").chmod(0o755)

@@ -2,7 +2,7 @@
 # Runs a command with only a loopback interface, and with its own mounts: without-network.sh [--if-possible] COMMAND...
 #
 # Tests give servers hosts and keys for mail, webhooks, Stripe and cloud storage, and those servers must reach nothing.
-# Without root, the command runs as root of a user namespace. If that is not possible, it does not run.
+# Without root, this needs a user namespace, in which the command keeps its user. If there is none, it does not run.
 # With --if-possible it then runs with the reason in NO_NAMESPACE, and must skip the tests that name other hosts.
 set -euo pipefail
 
@@ -16,9 +16,12 @@ unset {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
 # WITHOUT_NETWORK lets the kit check that it runs in these namespaces.
 inside='ip link set lo up && WITHOUT_NETWORK=$(readlink /proc/self/ns/net /proc/self/ns/mnt) && export WITHOUT_NETWORK && exec "$@"'
 
-for user in "" --map-root-user; do
-    if problem=$(unshare $user --net --mount sh -c "$inside" sh true 2>&1); then
-        exec unshare $user --net --mount sh -c "$inside" sh "$@"
+# The user may configure the namespaces, and must still obey the permissions of files.
+as_user='--map-current-user --keep-caps setpriv --ambient-caps=-all,+net_admin,+sys_admin'
+
+for user in "" "$as_user"; do
+    if problem=$(unshare --net --mount $user sh -c "$inside" sh true 2>&1); then
+        exec unshare --net --mount $user sh -c "$inside" sh "$@"
     fi
 done
 [ -z "$is_optional" ] || NO_NAMESPACE=${problem:-unshare failed} exec "$@"

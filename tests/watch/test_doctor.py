@@ -85,12 +85,10 @@ def test_faults_of_a_node_are_found(nodes: Nodes) -> None:
     keys.write_text(whole, encoding="utf-8")
 
 
+@pytest.mark.root
 def test_a_data_directory_of_another_user_is_found(nodes: Nodes) -> None:
     node = nodes.first
     until(partial(has_no_problems, node), f"no finding on {node.name}")
-    try:
-        os.chown(node.data, 1000, -1)
-    except OSError:
-        pytest.skip("without root, the namespace has only one user")
+    os.chown(node.data, 1000, -1)
     finds(node, "fail permissions", "does not belong")
     os.chown(node.data, 0, -1)

@@ -55,7 +55,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         values = item.callspec.params.values() if hasattr(item, "callspec") else ()
         names = {value.name for value in values if isinstance(value, Sdk)}
         is_needless = not names.isdisjoint(WRAPPERS) and not item.get_closest_marker("bindings")
-        (deselected if is_needless or names == {os.environ.get("TESTED")} else kept).append(item)
+        is_tested = names == {os.environ.get("TESTED")} and not item.get_closest_marker("root")
+        (deselected if is_needless or is_tested else kept).append(item)
     config.hook.pytest_deselected(items=deselected)
     items[:] = kept
 

@@ -15,10 +15,8 @@ from .program import Program, Sdk
 from .vendor import Vendor
 
 UNDER_WINE = "wine" in os.environ.get("SDKS", "")
-as_administrator = pytest.mark.skipif(
-    os.geteuid() != 0 or UNDER_WINE,
-    reason="only root can write the files for all accounts, and Wine gives no file to an administrator",
-)
+# Only root can write the files for all accounts.
+as_administrator = pytest.mark.skip("Wine gives no file to an administrator") if UNDER_WINE else pytest.mark.root
 
 # Runs a command under a root folder that has the folders of the real one, but another /etc and none of its files.
 OWN_ROOT = """set -e

@@ -13,10 +13,13 @@ from .network import require_isolation
 
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "loopback_only: it names no other host to a server, so it needs no namespace")
+    config.addinivalue_line("markers", "root: only root can run it, so `make test` leaves it to `make test-more`")
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item: pytest.Item) -> None:
+    if item.get_closest_marker("root") and os.geteuid() != 0:
+        pytest.skip("it needs root")
     if "binary" in getattr(item, "fixturenames", ()) and not item.get_closest_marker("loopback_only"):
         require_isolation()
 
