@@ -15,9 +15,9 @@ CURRENT = tomllib.loads((REPOSITORY / "Cargo.toml").read_text())["workspace"]["p
 NEW = "10.20.30"
 COPIED = (
     *("Cargo.*", "chaos-tests/fuzz/Cargo.lock", "docs/openapi.json", "docs/operate/*.md", "scripts/version.py"),
-    "Dockerfile",
+    *("Dockerfile", "docs/start/*.md", "sdk/dotnet/sample/**/*.csproj"),
     *("packaging/helm/usher/Chart.yaml", "packaging/kustomize/*", "sdk/Cargo.*", "sdk/*/README.md", "sdk/java/pom.xml"),
-    *("sdk/dotnet/*.props", "sdk/dotnet/sample/*.csproj", "sdk/node/package*.json", "sdk/python/src/*/_version.py"),
+    *("sdk/dotnet/*.props", "sdk/node/package*.json", "sdk/python/src/*/_version.py"),
 )
 
 
@@ -47,8 +47,10 @@ def test_a_version_is_set_everywhere_and_nothing_else_changes(copy: Path) -> Non
     assert {name: text.replace(NEW, CURRENT) for name, text in after.items()} == before
     for name in (
         "docs/operate/install.md",
+        "docs/start/sell-your-app.md",
         "packaging/kustomize/usher.yaml",
         "sdk/dotnet/README.md",
+        "sdk/dotnet/sample/studio/Studio.csproj",
         "sdk/java/README.md",
     ):
         assert CURRENT not in after[name]
