@@ -1,5 +1,6 @@
 //! Random scripts in which extra seats, additions, loans and permits meet their dates and corrections of the clock.
 
+use licensing::version::ClusterVersion;
 use proptest::prelude::*;
 
 use crate::random::config;
@@ -34,7 +35,7 @@ proptest! {
     /// A script checks all laws after each command.
     #[test]
     fn the_laws_hold_while_dates_pass(start in prop::sample::select(&STARTS[..]), lines in prop::collection::vec(line(), 1..40)) {
-        let mut script = format!("found one\nraise-version 4\n{start}\n{}", lines.join("\n"));
+        let mut script = format!("found one\nraise-version {}\n{start}\n{}", ClusterVersion::NEWEST, lines.join("\n"));
         for epoch in 1..=lines.len() {
             script = script.replacen("EPOCH", &epoch.to_string(), 1);
         }

@@ -1,4 +1,4 @@
-"""The activated computers of a sample."""
+"""The computers of a sample."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from pathlib import Path
 
 import usher_client
 from usher_client.testing import hardware
-from usher_kit import Json
+from usher_kit import Answer, Client, Json
 
 
 def seat_of(computer: str, key: str, folder: Path, **options: object) -> usher_client.Seat:
@@ -14,3 +14,10 @@ def seat_of(computer: str, key: str, folder: Path, **options: object) -> usher_c
     settings: Json = {"root": folder / "data/vendor-root.json", "state_dir": folder / computer, **options}
     with hardware(f"system of {computer}", f"board of {computer}", f"adapter of {computer}"):
         return usher_client.seat(key, hardware_id=f"the-{computer}", **settings)
+
+
+def start_job(api: Client, key: str, user: str, computer: str, **use: int) -> Answer:
+    job = {"license_key": key, "hardware_id": f"the-computer-{computer}", "use": use}
+    return api.anonymous().call(
+        "POST", "/licenses/acquire", job, usher_protocol="2", usher_user=user, usher_account=user
+    )

@@ -1,15 +1,16 @@
-"""The part of a vendor's sample with the kinds of license that came with data format 3."""
+"""The part of a vendor's sample with the kinds of license that came with data formats 3 and 4."""
 
 from __future__ import annotations
 
 import shutil
 from pathlib import Path
 
+from selling import guests
 from selling.servers import Usher
-from selling.vendor import Vendor
+from selling.vendor import Vendor, acquire
 from usher_kit import Json
 
-from .computers import seat_of
+from .computers import seat_of, start_job
 
 FAR = "2095-01-01T00:00:00Z"
 # Nothing in a sample may end while it is in use.
@@ -78,3 +79,50 @@ def share(node: Usher) -> Json:
     waiting = {**job, "hardware_id": "waiting-job", "request_id": "the-request-that-waits"}
     assert node.anonymous().call("POST", "/licenses/acquire", waiting, **headers).status == 202
     return {"license": sold["id"], "session": running["session_id"], "waiting": waiting, "headers": headers}
+
+
+def upgrade(vendor: Vendor) -> Json:
+    """A guest who has bought the plan `home`, and has paid for an upgrade. Then `home` is archived."""
+    node, stripe = vendor.usher, vendor.stripe
+    guest = guests.buy(vendor, "gus@guest.example", "Gus", plan_id=node.must("GET", "/plans/coditect:home")["id"])
+    add_plan(node, "master", seats=2, seat="activation", updates_days=DAYS)
+    full, step = (stripe.add_price("Master", amount, "once") for amount in (9900, 5000))
+    plan = vendor.offer(
+        "master", kind="one_time", prices=[full], upgrades=[{"from_plan": "coditect:home", "price": step}]
+    )
+    customer = node.must("GET", f"/licenses/{guest.license}")["customer"]["id"]
+    order = {"buys": "upgrade", "license_id": guest.license, "plan_id": plan, "customer_id": customer}
+    purchase = node.must("POST", "/billing/purchases", order)["id"]
+    stripe.pay_checkout(purchase)
+    node.must("POST", f"/billing/purchases/{purchase}/complete")
+    vendor.settle()
+    node.must("PATCH", "/plans/coditect:home", {"archived": True})
+    return {"license": guest.license, "key": guest.key}
+
+
+def erase(node: Usher) -> None:
+    """A customer whose name, address and computer are erased, also in the audit."""
+    customer = node.must("POST", "/customers", {"name": "Forgotten", "email": "forgotten@buyer.example"})["id"]
+    key = add_license(node, "pro", customer=customer)["license_key"]
+    assert acquire(node, key, "forgotten-laptop") == "granted"
+    node.must("POST", "/personal-data/erase", {"customer": customer})
+
+
+def count_users(node: Usher) -> Json:
+    """A license with one seat, which Ann uses on one of two allowed computers. Of its own unit, two rules leave her 2."""
+    add_plan(node, "lab", seats=1, ttl_seconds=2_592_000, holder="system_user", computers_per_user=2, **UNITS)
+    sold = add_license(node, "lab")
+    node.must("PATCH", f"/licenses/{sold['id']}/units", {"units": {"signal_kit": {"amount": 8}}})
+    maximum = {"effect": "maximum", "unit": "signal_kit"}
+    rules = [{**maximum, "count": 4, "match": {"system_users": ["ann"]}}, {**maximum, "count": 2}]
+    node.must("PUT", f"/licenses/{sold['id']}/rules", {"combine": True, "show_names": True, "rules": rules})
+    assert start_job(node, sold["license_key"], "ann", "a", signal_kit=1).status == 200
+    return {"license": sold["id"], "key": sold["license_key"]}
+
+
+def travel(node: Usher, folder: Path) -> str:
+    """The key of an application that was closed online, and has kept its token for an offline start."""
+    add_plan(node, "travel", seats=1, offline_start=True)
+    key: str = add_license(node, "travel")["license_key"]
+    with seat_of("traveller", key, folder, url=node.url):
+        return key

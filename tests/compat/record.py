@@ -37,7 +37,7 @@ def sell(node: Usher, stripe: Stripe, relay: Relay, receiver: Receiver) -> Vendo
     node.must("POST", "/plans", {"product": "coditect", "code": "pro", "name": "Pro", "seats": 3})
     node.must("POST", "/customers", {"name": "Example", "reference": "EXAMPLE-1"})
     node.must("POST", "/webhooks", {"url": receiver.url, "events": []})
-    vendor = Vendor(node, stripe)
+    vendor = Vendor.live(node, stripe, relay)
     vendor.buy(sign_up(node, relay, "ann@buyer.example"))
     vendor.buy().post("billing/cancel")
     vendor.settle()
@@ -65,10 +65,13 @@ def lend(node: Usher, server: Node, folder: Path) -> Json:
 
 
 def grant(node: Usher, vendor: Node, site: Path) -> None:
-    """A site with pools of seats, units and activations, whose usage report the vendor has imported."""
+    """A site with additions and pools of seats, units and activations, whose usage report the vendor has imported."""
     sold = node.must("POST", "/licenses", {"plan": "coditect:pro", "customer": "EXAMPLE-1", "seats": 4})
     kinds.add_plan(node, "office", seats=2, seat="activation")
-    others = [f"--license={kinds.add_license(node, plan)['id']}" for plan in ("cluster", "office")]
+    cluster, office = (kinds.add_license(node, plan)["id"] for plan in ("cluster", "office"))
+    others = ("--license", cluster, "--license", office)
+    vendor.command("license", "extra-seats", sold["id"], "--seats", 2, "--until", "1700d")
+    vendor.command("license", "add-units", cluster, "cores=4", "--until", "1700d")
     with Node(vendor.usher, site, tls=False) as server:
         api = server.client(server.init("--root", vendor.data / "vendor-root.json")["admin_token"])
         # A site is not ready before it has a grant.
@@ -106,8 +109,10 @@ def record(usher: Path, folder: Path, site: Path) -> None:
     ):
         server.start(f"stripe.api_url={stripe.url}", *settings)
         node = Usher([server.url], token, folder)
-        computers = kinds.activate(sell(node, stripe, relay, receiver), folder)
-        jobs = kinds.share(node)
+        vendor = sell(node, stripe, relay, receiver)
+        computers, guest = kinds.activate(vendor, folder), kinds.upgrade(vendor)
+        jobs, lab, traveller = kinds.share(node), kinds.count_users(node), kinds.travel(node, folder)
+        kinds.erase(node)
         loan = lend(node, server, folder)
         grant(node, server, site)
         until(lambda: all(item["state"] != "pending" for item in node.must("GET", "/webhook-deliveries")["items"]))
@@ -115,10 +120,13 @@ def record(usher: Path, folder: Path, site: Path) -> None:
         of_licenses = [
             f"licenses/{loan['license']}/loans",
             f"licenses/{jobs['license']}/rules",
+            *(f"licenses/{lab['license']}/{part}" for part in ("rules", "units")),
+            f"licenses/{guest['license']}/billing",
             f"licenses/{computers['studio']['license']}/billing",
             *(f"licenses/{computer['license']}/activations" for computer in computers.values()),
         ]
         facts = {"token": token, "loan": loan, "computers": computers, "jobs": jobs}
+        facts |= {"guest": guest, "lab": lab, "traveller": traveller}
         lists = store.lists(node, (*VENDOR_LISTS, *of_licenses))
         store.write(folder, {**facts, "lists": lists, "audit": store.audit(node)})
         server.command("backup", "create")

@@ -8,14 +8,17 @@ from pathlib import Path
 import pytest
 from usher_kit import Addresses, Json, Node, until
 
-from .computers import seat_of
-from .releases import commits
-from .store import NO_STRIPE
+from .computers import seat_of, start_job
+from .releases import RELEASES
+from .store import NO_STRIPE, lists
 from .test_files import Then
 from .test_store import confirm_clock
 
-SAMPLES = [Path(__file__).with_name(f"vendor-{one}.tgz") for one in commits() if one not in commits(data_format_max=2)]
-pytestmark = pytest.mark.parametrize("sample", SAMPLES, ids=lambda path: path.stem)
+
+def since(data_format: int) -> pytest.MarkDecorator:
+    """Runs a test with each vendor's sample of this format or a later one."""
+    names = [f"vendor-{release.commit}" for release in RELEASES if release.data_format >= data_format]
+    return pytest.mark.parametrize("sample", [Path(__file__).with_name(f"{name}.tgz") for name in names], ids=names)
 
 
 @pytest.fixture(params=["not finished", "finished"])
@@ -28,6 +31,7 @@ def node(request: pytest.FixtureRequest, binary: Path, expected: Json) -> Iterat
         yield started
 
 
+@since(3)
 def test_computers_start_offline_from_their_permits(expected: Json) -> None:
     offline = {"url": f"http://{Addresses.reserve().api}", "clock": Then(expected["loan"]["at"] + 3600)}
     for name, computer in expected["computers"].items():
@@ -35,6 +39,7 @@ def test_computers_start_offline_from_their_permits(expected: Json) -> None:
             assert (seat.activation, seat.trial) == (computer["activation"], computer["trial"])
 
 
+@since(3)
 def test_computers_and_jobs_keep_what_they_have(node: Node, expected: Json) -> None:
     api, jobs = node.client(expected["token"]), expected["jobs"]
     application = api.anonymous()
@@ -52,3 +57,33 @@ def test_computers_and_jobs_keep_what_they_have(node: Node, expected: Json) -> N
         # Without its files, the computer is found by its hardware.
         with seat_of(name, computer["key"], Path.cwd(), url=node.url, state_dir=f"empty-{name}") as seat:
             assert seat.activation == computer["activation"]
+
+
+@since(4)
+def test_a_closed_application_starts_offline(expected: Json) -> None:
+    offline = {"url": f"http://{Addresses.reserve().api}", "clock": Then(expected["loan"]["at"] + 3600)}
+    with seat_of("traveller", expected["traveller"], Path.cwd(), acquire_timeout=1, **offline) as seat:
+        assert seat.state.name == "GRACE"
+
+
+@since(4)
+def test_a_system_user_keeps_her_seat_and_her_limits(node: Node, expected: Json) -> None:
+    for user, computer, kits, code in [
+        ("ben", "b", 1, "SEAT_LIMIT_REACHED"),
+        ("ann", "b", 2, "RULE_LIMIT_REACHED"),
+        ("ann", "b", 1, None),
+        ("ann", "c", 0, "HOLDER_LIMIT_REACHED"),
+    ]:
+        use = {"signal_kit": kits} if kits else {"cores": 1}
+        answer = start_job(node.client(expected["token"]), expected["lab"]["key"], user, computer, **use)
+        assert answer.body.get("code") == code
+
+
+@since(4)
+def test_an_upgrade_an_archived_plan_and_an_erasure_last(node: Node, expected: Json) -> None:
+    api = node.client(expected["token"])
+    until(lambda: confirm_clock(api), "the cluster's clock is right")
+    with seat_of("guest", expected["guest"]["key"], Path.cwd(), url=node.url) as seat:
+        assert seat.license and seat.license.plan == "master"
+    assert "archived" in str(api.call("POST", "/licenses", {"plan": "coditect:home", "customer": "EXAMPLE-1"}).body)
+    assert "forgotten" not in str(lists(api, ("customers", "sessions", "audit"))).lower()

@@ -8,6 +8,21 @@ import pytest
 from .world import World
 
 
+@pytest.fixture(scope="session")
+def release_0_3(released: Path) -> Path:
+    """The binary of 0.3.0, whose sites take only a part of a license. It is built beside `released`."""
+    path = released.parent.with_name("7f370ce") / "usher"
+    if not path.is_file():
+        pytest.skip("release 0.3.0 is not built; `make released` builds it if this clone has its commit")
+    return path
+
+
+@pytest.fixture(params=["release_0_3", "released"])
+def each_release(request: pytest.FixtureRequest) -> Path:
+    """The binary of 0.3.0, and that of the last release."""
+    return Path(request.getfixturevalue(request.param))
+
+
 @pytest.fixture
 def world(binary: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
     monkeypatch.chdir(tmp_path)

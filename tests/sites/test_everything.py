@@ -65,8 +65,8 @@ def test_purchases_additions_and_large_entitlements_reach_a_site_and_its_report_
     assert "The revoked pool Old still holds 3" in site.said("grant status")
 
 
-def test_a_license_that_a_released_site_cannot_take_does_not_block_its_renewal(world: World, released: Path) -> None:
-    (vendor, sold), site = world.vendor(), world.site(usher=released)
+def test_a_license_that_an_older_site_cannot_take_does_not_block_its_renewal(world: World, release_0_3: Path) -> None:
+    (vendor, sold), site = world.vendor(), world.site(usher=release_0_3)
     vendor.usher("plan create cad lite --seats 3")
     other = vendor.usher("license create --plan cad:lite --customer acme")["id"]
     renew(vendor, site, 1, f"--license {sold} --license {other}")
@@ -167,8 +167,8 @@ def test_a_report_keeps_the_peaks_from_before_a_change_of_the_kind_of_seat(world
     assert vendor.usher("grant import-usage site.usage")["usage"]["licenses"][0]["peak"] == 2
 
 
-def test_a_job_is_ended_at_a_released_node(world: World, released: Path, binary: Path) -> None:
-    vendor, sold = world.vendor(usher=released)
+def test_a_job_is_ended_at_a_released_node(world: World, each_release: Path, binary: Path) -> None:
+    vendor, sold = world.vendor(usher=each_release)
     assert "Sessions ended: 0. Tickets ended: 0." in vendor.run(f"{binary} session end-job job-1 --license {sold}")
 
 

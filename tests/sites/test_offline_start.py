@@ -36,8 +36,8 @@ def test_a_site_has_it_for_as_long_as_its_grant(world: World) -> None:
     site.refuses("plan update cad:pro --offline-start", "ask the vendor")
 
 
-def test_a_released_site_gets_its_grant_without_it_and_the_vendor_is_told(world: World, released: Path) -> None:
-    (vendor, sold), site = world.vendor(), world.site(usher=released)
+def test_an_older_site_gets_its_grant_without_it_and_the_vendor_is_told(world: World, release_0_3: Path) -> None:
+    (vendor, sold), site = world.vendor(), world.site(usher=release_0_3)
     vendor.usher("plan update cad:pro --offline-start")
     site.usher("grant request --out 1.request")
     line = {"product": "cad", "plan": "pro", "offline_start": True}

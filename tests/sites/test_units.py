@@ -75,8 +75,8 @@ def test_pools_divide_the_granted_units_and_shrink_with_them(world: World) -> No
     assert any("Large reserve 10 cores, but it has 6" in notice for notice in installed["notices"])
 
 
-def test_a_released_site_takes_a_grant_with_units(world: World, released: Path) -> None:
-    site = world.site(usher=released)
+def test_a_released_site_takes_a_grant_with_units(world: World, each_release: Path) -> None:
+    site = world.site(usher=each_release)
     site.usher("grant request --out site.request")
     line = {"product": "cad", "plan": "pro", "seats": 4, "units": {"cores": {"amount": 8}}}
     Path("terms.json").write_text(json.dumps({"customer": "Acme", "licenses": [line]}))
@@ -85,8 +85,8 @@ def test_a_released_site_takes_a_grant_with_units(world: World, released: Path) 
     assert (granted["terms"]["offline"], granted["units"]["cores"]["amount"]) == ("strict", 8)
 
 
-def test_a_released_vendor_imports_the_report_of_a_site_with_rules(world: World, released: Path) -> None:
-    (vendor, sold), site = world.vendor(usher=released), world.site()
+def test_a_released_vendor_imports_the_report_of_a_site_with_rules(world: World, each_release: Path) -> None:
+    (vendor, sold), site = world.vendor(usher=each_release), world.site()
     site.usher("grant request --out site.request")
     vendor.usher(f"grant issue site.request --license {sold} --out site.grant")
     site.usher("grant install site.grant")

@@ -9,6 +9,7 @@ use licensing::ledger::Ledger;
 use licensing::loan::PutLoan;
 use licensing::seat::{Acquirer, Detail};
 use licensing::site::PutGrant;
+use licensing::version::ClusterVersion;
 use licensing::write::Write;
 use proptest::prelude::*;
 
@@ -24,7 +25,9 @@ pub(crate) enum Key {
     Current,
 }
 
-const UPGRADE: Maker = Maker(1, |_| cluster::raise(4));
+const UPGRADE: Maker = Maker(1, |dice| {
+    cluster::raise(dice.one_of(4..=ClusterVersion::NEWEST.get()).unwrap_or(4))
+});
 
 /// Changes a plan's kind of seat and its units together. Plans 2 and 3 mostly have no license.
 const BOTH_SETTINGS: Maker = Maker(1, |dice| {
@@ -75,13 +78,13 @@ const ERASE: Maker = Maker(1, |dice| {
     }))
 });
 
-/// Upgrades some runs to version 4 during their first half. Most later commands then have the newest shape.
-pub(super) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value = Run> {
+/// Upgrades some runs to version 4 or a later one during their first half. Most later commands then have the newest shape.
+pub(crate) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value = Run> {
     let choices = prop::collection::vec((0_u8..40, any::<Rolls>()), 23);
     (runs, prop::option::of(0_usize..50), choices).prop_map(|(mut run, percent, choices)| {
         let Some(percent) = percent else { return run };
         let later = run.events.split_off(run.events.len() * percent / 100);
-        run.events.push(Event::Other(UPGRADE, Rolls::default()));
+        run.events.push(Event::Other(UPGRADE, choices[0].1));
         for (event, (choice, rolls)) in later.into_iter().zip(choices.into_iter().cycle()) {
             let maker = [
                 BOTH_SETTINGS,

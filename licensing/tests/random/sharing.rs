@@ -15,7 +15,7 @@ use licensing::sharing::{
 };
 use licensing::site::{GrantedAddition, PutGrant};
 use licensing::time::Span;
-use licensing::version::Feature;
+use licensing::version::{ClusterVersion, Feature};
 use licensing::write::Write;
 use proptest::prelude::*;
 
@@ -225,7 +225,8 @@ pub(crate) fn run_at(events: Range<usize>, is_newest: impl Strategy<Value = bool
             now: START,
             rolls: rolls[place].iter(),
         };
-        let mut start = vec![cluster::found(), cluster::raise(3 + u32::from(is_newest))];
+        let version = if is_newest { ClusterVersion::NEWEST.get() } else { 3 };
+        let mut start = vec![cluster::found(), cluster::raise(version)];
         start.extend(lending_catalogue(terms.map(roomy)));
         start.push(set_units(0, unit_terms(&mut dice(0))));
         start.extend([1, 2].map(|place| set_rules(&mut dice(place), license_id(u8::from(place == 2)), is_newest)));

@@ -11,10 +11,10 @@ record=$PWD/licensing/tests/released/$commit.record
 
 mkdir -p "$source"
 git archive "$commit" | tar --extract --directory "$source"
-rm -rf "$source/licensing/tests/released" "$source/licensing/tests/random"
+rm -rf "$source"/licensing/tests/{released,random,script}
 mkdir -p "$source/licensing/tests/released"
 cp -r licensing/tests/released/recorder "$source/licensing/tests/released/"
-cp -r licensing/tests/random "$source/licensing/tests/"
+cp -r licensing/tests/{random,script} "$source/licensing/tests/"
 
 cd "$source"
 export CARGO_TARGET_DIR=$target/released/target CARGO_PROFILE_DEV_OPT_LEVEL=0

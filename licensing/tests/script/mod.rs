@@ -4,6 +4,7 @@ mod print;
 mod words;
 mod world;
 
+use licensing::command::Entry;
 use words::Words;
 use world::World;
 
@@ -13,7 +14,13 @@ pub(crate) fn is_output(line: &str) -> bool {
 }
 
 /// Runs a script and gives it back with what its commands print now.
+#[allow(dead_code, reason = "the recorder of released logs needs only the entries")]
 pub(crate) fn run(script: &str) -> String {
+    run_with_log(script).0
+}
+
+/// The same, with the script's entries. A restore drops those after its backup.
+pub(crate) fn run_with_log(script: &str) -> (String, Vec<Entry>) {
     let mut world = World::new();
     let mut printed = String::new();
     for line in script.lines().filter(|line| !is_output(line)) {
@@ -28,5 +35,5 @@ pub(crate) fn run(script: &str) -> String {
             printed.push('\n');
         }
     }
-    printed
+    (printed, world.log)
 }

@@ -1,6 +1,7 @@
 //! Plans with activations, their permits and moves, and trials.
 
 use licensing::activation::{ActivationTerms, CheckPermit, EndActivation, ForPermit, Hardware, Mover, Part, Presented};
+use licensing::actor::Actor;
 use licensing::catalogue::{HolderPolicy, OldKey, SetPlan, UpdateLicense, UpdatePlan};
 use licensing::command::Command;
 use licensing::document::{LicenseChange, WriteDocuments};
@@ -14,6 +15,7 @@ use licensing::write::Write;
 use crate::asking::{LICENSE, acquire, granted, start};
 use crate::catalogue::{customer, license, plan, product};
 use crate::format::Log;
+use crate::fourth::act_as_customer;
 use crate::log::{Recording, START};
 use crate::second::{UNKNOWN, borrow, lending, loan, new_key, resized, write};
 use crate::sharing::{counts, rule, set_rules, set_units, units};
@@ -199,6 +201,9 @@ fn permits() -> Log {
     log.accept(end(LICENSE, second, Mover::Portal));
     log.accept(check(LICENSE, 5, ActivationNo::new(1_000)));
     log.refuse(extend_trial(third, START.after(DAY)));
+    act_as_customer(&mut log);
+    log.refuse(Command::ReplaceKey(new_key(2, OldKey::EndsWithSessions)));
+    log.actor = Actor::System;
     log.accept(Command::ReplaceKey(new_key(2, OldKey::EndsWithSessions)));
     log.refuse(check(LICENSE, 3, third));
     log.finish()

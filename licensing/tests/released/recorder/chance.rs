@@ -1,39 +1,42 @@
 //! Random runs by the generators of the crate's own tests, always the same ones.
 
+use std::iter::repeat_with;
+
 use licensing::actor::Actor;
-use licensing::command::{Command, Entry, Proposal};
+use licensing::command::{Entry, Proposal};
 use licensing::time::Span;
 use proptest::collection::vec;
-use proptest::strategy::{Strategy, ValueTree};
+use proptest::strategy::{BoxedStrategy, Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use crate::format::Log;
 use crate::log::{Recording, START, VERSION};
-use crate::random::cluster::raise;
-use crate::random::{self, Caller, Run, activations, proposal, sharing};
+use crate::random::{self, Caller, Run, activations, lists, proposal, sharing};
 
 const SHORT: usize = 160;
 const LONG: usize = 800;
 
 pub(crate) fn record() -> Vec<Log> {
     let (runner, mut logs) = (&mut TestRunner::deterministic(), Vec::new());
-    logs.extend((0..16).map(|_| run(runner, random::run(SHORT..SHORT + 1))));
-    logs.extend((0..4).map(|_| run(runner, activations::run(LONG..LONG + 1))));
-    logs.extend((0..8).map(|_| run(runner, sharing::run(LONG..LONG + 1))));
+    let mut add = |count, runs: BoxedStrategy<Run>| {
+        logs.extend(repeat_with(|| run(runner, &runs)).flatten().take(count));
+    };
+    add(12, random::run(SHORT..SHORT + 1).boxed());
+    add(3, lists::upgraded(activations::run(LONG..LONG + 1)).boxed());
+    add(6, sharing::run(LONG..LONG + 1).boxed());
     logs
 }
 
-fn run(runner: &mut TestRunner, runs: impl Strategy<Value = Run>) -> Log {
+fn run(runner: &mut TestRunner, runs: impl Strategy<Value = Run>) -> Option<Log> {
     let tree = (runs, vec(0_u8..4, LONG)).new_tree(runner);
     let (run, batches) = tree.expect("the strategies reject nothing").current();
     let (mut log, mut caller) = (Recording::at_first_version("random"), Caller::new());
-    let commands = run.start.into_iter().map(within_release);
+    let commands = run.start.into_iter();
     let proposals = commands.map(|command| proposal(Actor::System, command)).collect();
     log.apply(&Entry::at(START, proposals));
     let mut waiting: Vec<Proposal> = Vec::new();
     for (event, batched) in run.events.into_iter().zip(batches) {
-        for (at, mut proposal) in caller.proposals(event, &log.ledger) {
-            proposal.command = within_release(proposal.command);
+        for (at, proposal) in caller.proposals(event, &log.ledger) {
             log.at = log.at.max(at);
             waiting.push(proposal);
             // A quarter of the commands share an entry with the next one.
@@ -48,14 +51,6 @@ fn run(runner: &mut TestRunner, runs: impl Strategy<Value = Run>) -> Log {
             }
         }
     }
-    log.finish()
-}
-
-/// Later versions have other rules.
-fn within_release(command: Command) -> Command {
-    if command == raise(VERSION + 1) {
-        raise(VERSION)
-    } else {
-        command
-    }
+    // The earlier records have the runs that stay at an earlier version.
+    (log.ledger.cluster_version().get() == VERSION).then(|| log.finish())
 }

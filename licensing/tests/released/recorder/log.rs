@@ -12,13 +12,13 @@ use crate::random::cluster::raise;
 use crate::values::id;
 
 /// The cluster version of the release.
-pub(crate) const VERSION: u32 = 3;
+pub(crate) const VERSION: u32 = 4;
 
 pub(crate) const START: At = At::from_ms(1_795_341_600_000);
 
 /// A log in the making.
 pub(crate) struct Recording {
-    name: &'static str,
+    name: String,
     pub(crate) ledger: Ledger,
     /// The clock that entries are stamped with.
     pub(crate) at: At,
@@ -29,15 +29,15 @@ pub(crate) struct Recording {
 
 impl Recording {
     /// A ledger at the release's version.
-    pub(crate) fn start(name: &'static str) -> Self {
+    pub(crate) fn start(name: &str) -> Self {
         let mut log = Self::at_first_version(name);
         log.accept(raise(VERSION));
         log
     }
 
-    pub(crate) fn at_first_version(name: &'static str) -> Self {
+    pub(crate) fn at_first_version(name: &str) -> Self {
         Self {
-            name,
+            name: name.to_owned(),
             ledger: Ledger::new(),
             at: START,
             actor: Actor::System,
@@ -47,7 +47,7 @@ impl Recording {
 
     pub(crate) fn finish(self) -> Log {
         Log {
-            name: self.name.to_owned(),
+            name: self.name,
             steps: self.steps,
         }
     }

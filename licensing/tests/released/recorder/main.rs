@@ -9,12 +9,17 @@ mod chance;
 mod cluster;
 mod crowd;
 mod format;
+mod fourth;
+mod golden;
 mod history;
 mod log;
 mod people;
 mod providers;
 #[path = "../../random/mod.rs"]
 mod random;
+#[path = "../../script/mod.rs"]
+#[allow(clippy::unwrap_used, reason = "tests may panic")]
+mod script;
 mod seats;
 mod second;
 mod sessions;
@@ -41,6 +46,8 @@ fn main() {
     logs.extend(third::record());
     logs.extend(activations::record());
     logs.extend(sharing::record());
+    logs.extend(fourth::record());
+    logs.extend(golden::record());
     logs.push(crowd::record());
     logs.extend(chance::record());
     logs.push(cluster::record_upgrade());

@@ -58,7 +58,7 @@ pub(crate) fn set_units(plan: u16, units: UnitTerms) -> Command {
     Command::SetPlanUnits(Box::new(SetPlanUnits { plan, units }))
 }
 
-fn with_units(name: &'static str, terms: PlanTerms) -> Recording {
+pub(crate) fn with_units(name: &'static str, terms: PlanTerms) -> Recording {
     let mut log = start(name, PlanTerms { seats: 9, ..terms });
     log.accept(set_units(1, units()));
     log
@@ -69,15 +69,15 @@ fn plans() -> Log {
     log.refuse_each(
         &(1, units()),
         &[
-            |asked| asked.1.units = (0..17).map(|name| (format!("u{name}").into(), unit(1))).collect(),
+            |asked| asked.1.units = (0..513).map(|name| (format!("u{name}").into(), unit(1))).collect(),
             |asked| {
-                asked.1.features = (0..65)
+                asked.1.features = (0..513)
                     .map(|name| (format!("f{name}").into(), feature("u", 1)))
                     .collect();
             },
-            |asked| _ = asked.1.units.insert("Cores".into(), unit(1)),
+            |asked| _ = asked.1.units.insert("all cores".into(), unit(1)),
             |asked| _ = asked.1.units.insert("gpus".into(), unit(u32::MAX)),
-            |asked| _ = asked.1.features.insert("1st".into(), feature("cores", 1)),
+            |asked| _ = asked.1.features.insert("1 st".into(), feature("cores", 1)),
             |asked| _ = asked.1.features.insert("cores".into(), feature("cores", 1)),
             |asked| _ = asked.1.features.insert("mesh".into(), feature("disks", 1)),
             |asked| _ = asked.1.features.insert("post".into(), feature("cores", 0)),
@@ -253,7 +253,7 @@ fn facts(project: &str) -> Facts {
     }
 }
 
-fn ask((number, named, facts): (u16, Counts, Facts)) -> Command {
+pub(crate) fn ask((number, named, facts): (u16, Counts, Facts)) -> Command {
     Acquirer::Machine(acquire(number, number)).with(vec![Detail::Use(named), Detail::Facts(Box::new(facts))])
 }
 
@@ -272,8 +272,8 @@ fn requests() -> Log {
     log.refuse_each(
         &(1, cores(2), facts("small")),
         &[
-            |asked| asked.1 = (0..17).map(|name| (format!("u{name}").into(), 1)).collect(),
-            |asked| asked.1 = counts(&[("Cores", 1)]),
+            |asked| asked.1 = (0..513).map(|name| (format!("u{name}").into(), 1)).collect(),
+            |asked| asked.1 = counts(&[("all cores", 1)]),
             |asked| asked.1 = cores(0),
             |asked| asked.2.groups = Some(vec!["g".into(); 201]),
             |asked| asked.2.host = Some(text(256)),

@@ -25,6 +25,7 @@ use crate::script::words::{Words, date, span};
 pub(super) struct Kept {
     permits: BTreeMap<String, Presented>,
     backup: Vec<Row>,
+    entries_in_backup: usize,
 }
 
 impl World {
@@ -147,8 +148,10 @@ impl World {
     pub(super) fn copy(&mut self, words: &Words) -> Vec<String> {
         if words.command() == "back-up" {
             self.kept.backup = self.ledger.rows().collect();
+            self.kept.entries_in_backup = self.log.len();
         } else {
             self.ledger = Ledger::from_rows(self.kept.backup.clone()).unwrap();
+            self.log.truncate(self.kept.entries_in_backup);
             let epoch = self.ledger.seq().epoch() + 1;
             self.run(&Words::of(&format!(
                 "continue {epoch} with restored{}",

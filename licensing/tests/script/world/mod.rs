@@ -41,6 +41,8 @@ const TICK: Span = Span::from_secs(2);
 
 pub(crate) struct World {
     ledger: Ledger,
+    /// The entries that were applied and checked. Of very many ticks, that is only the last.
+    pub(super) log: Vec<Entry>,
     now: At,
     /// Sessions by the name a script gave them.
     sessions: BTreeMap<String, SessionNo>,
@@ -60,6 +62,7 @@ impl World {
     pub(crate) fn new() -> Self {
         let mut world = Self {
             ledger: Ledger::new(),
+            log: vec![Entry::at(START, Vec::new())],
             now: START,
             sessions: BTreeMap::new(),
             nodes: BTreeMap::new(),
@@ -72,7 +75,7 @@ impl World {
             waiting: sharing::Waiting::new(),
         };
         // A script that founds a cluster does so first, so nothing is done for it here.
-        world.ledger.apply(&Entry::at(START, Vec::new()));
+        world.ledger.apply(&world.log[0]);
         world
     }
 
@@ -174,6 +177,7 @@ impl World {
         };
         check_step(step).unwrap();
         check_ledger(&self.ledger).unwrap();
+        self.log.push(entry);
         self.now = self.now.min(self.ledger.at());
         self.collect();
         applied
