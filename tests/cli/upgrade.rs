@@ -48,9 +48,9 @@ fn an_earlier_release_can_open_its_data_until_the_upgrade_is_finished() {
         let finished = dev.usher("cluster upgrade finish -o json").expect_code(0).json();
         assert_eq!(
             (&finished["cluster_version"], &finished["finished"]),
-            (&json!(4), &json!(true))
+            (&json!(5), &json!(true))
         );
-        assert_eq!(format().as_deref(), Some("format 4"));
+        assert_eq!(format().as_deref(), Some("format 5"));
     }
     let records = dev.usher("audit list -o json --all").expect_code(0).json();
     let is_raise = |record: &&serde_json::Value| record.to_string().contains("raise_cluster_version");

@@ -128,12 +128,13 @@ pub(super) fn build(seed: u64, world: &Arc<World>, nodes: &[String]) -> Result<(
     Ok((sim, machines))
 }
 
-/// Every fourth run starts with the cluster version of an earlier release.
+/// Every third run starts with the cluster version of an earlier release.
 pub(super) const fn founded_at(seed: u64) -> ClusterVersion {
     match seed % 12 {
         0 => ClusterVersion::V1,
         4 => ClusterVersion::V2,
         8 => ClusterVersion::V3,
+        2 => ClusterVersion::V4,
         _ => ClusterVersion::NEWEST,
     }
 }

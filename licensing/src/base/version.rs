@@ -22,8 +22,11 @@ impl ClusterVersion {
     /// Release 0.4.0.
     pub const V4: Self = Self(4);
 
+    /// Release 0.5.0.
+    pub const V5: Self = Self(5);
+
     /// The newest version that this release supports. A node stops if its ledger has a newer one.
-    pub const NEWEST: Self = Self::V4;
+    pub const NEWEST: Self = Self::V5;
 
     /// The version's number.
     pub const fn get(self) -> u32 {
