@@ -109,7 +109,7 @@ def erase(node: Usher) -> None:
 
 
 def count_users(node: Usher) -> Json:
-    """A license with one seat, which Ann uses on one of two allowed computers. Of its own unit, two rules leave her 2."""
+    """A license with one seat, which Ann uses on one of two allowed computers. Two rules leave her 2 of its unit."""
     add_plan(node, "lab", seats=1, ttl_seconds=2_592_000, holder="system_user", computers_per_user=2, **UNITS)
     sold = add_license(node, "lab")
     node.must("PATCH", f"/licenses/{sold['id']}/units", {"units": {"signal_kit": {"amount": 8}}})
