@@ -17,7 +17,7 @@ use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::activation_refusals::{client_too_old, variables_not_allowed, wrong_product};
 use usher_api::http::code::Code;
-use usher_api::http::extract::Json;
+use usher_api::http::extract::FrequentJson;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::seat_text::UserToken;
@@ -140,7 +140,7 @@ pub(crate) async fn acquire_seat(
     source: Source,
     address: Address,
     headers: HeaderMap,
-    request: Json<AcquireRequest>,
+    request: FrequentJson<AcquireRequest>,
 ) -> Result<Response, ApiError> {
     let call = Measured::begin(&api, CallKind::Acquire);
     let result = call.end(acquire(&api, (source, address), &headers, request.value).await);

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
-use usher_api::http::extract::Json;
+use usher_api::http::extract::FrequentJson;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::seat_text::SessionSecret;
@@ -88,7 +88,7 @@ pub(crate) async fn keep_seats(
     State(api): State<SeatsApi>,
     _: Caller,
     protocol: Protocol,
-    request: Json<BatchRequest, BODY_BYTES_MAX>,
+    request: FrequentJson<BatchRequest, BODY_BYTES_MAX>,
 ) -> Result<Answer<BatchAnswer>, ApiError> {
     Measured::begin(&api, CallKind::Heartbeat).end(keep_all(&api, protocol, request.value).await)
 }

@@ -6,7 +6,7 @@ use licensing::id::SessionNo;
 use licensing::outcome::Kind;
 use serde::Deserialize;
 use usher_api::Api;
-use usher_api::http::extract::Json;
+use usher_api::http::extract::FrequentJson;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::SeenVersion;
@@ -48,7 +48,7 @@ pub(crate) async fn keep_seat(
     protocol: Protocol,
     // A session has no versions, but the API's document lists `If-Match` for every PUT, with its form.
     _: SeenVersion,
-    request: Json<SessionRequest>,
+    request: FrequentJson<SessionRequest>,
 ) -> Result<Response, ApiError> {
     let SessionSecret(secret) = request.value.session_id;
     let call = Measured::begin(&api, CallKind::Heartbeat);

@@ -8,7 +8,7 @@ use licensing::ledger::Ledger;
 use licensing::outcome::{Outcome, Rejection};
 use serde::Serialize;
 use usher_api::Api;
-use usher_api::http::extract::Json;
+use usher_api::http::extract::FrequentJson;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::seat_text::SessionSecret;
@@ -44,7 +44,7 @@ pub(crate) struct Released {
 )]
 pub(crate) async fn release_seat(
     State(api): State<SeatsApi>,
-    request: Json<SessionRequest>,
+    request: FrequentJson<SessionRequest>,
 ) -> Result<Answer<Released>, ApiError> {
     release(&api, request.value).await
 }
@@ -60,7 +60,7 @@ pub(crate) async fn release_seat(
 )]
 pub(crate) async fn release_seat_by_post(
     State(api): State<SeatsApi>,
-    request: Json<SessionRequest>,
+    request: FrequentJson<SessionRequest>,
 ) -> Result<Answer<Released>, ApiError> {
     release(&api, request.value).await
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use raft::seams::BoxFuture;
 use tokio::task::JoinSet;
 use usher_api::Api;
 use usher_node::acme;
@@ -106,9 +107,14 @@ impl Background {
         P: Clone + Send + 'static,
         F: Future<Output = ()> + Send + 'static,
     {
-        let (workers, parts) = (self.workers.clone(), parts.clone());
-        self.tasks
-            .spawn(async move { workers.supervise(name, move || run(parts.clone())).await });
+        let parts = parts.clone();
+        self.supervise(name, Box::new(move || Box::pin(run(parts.clone()))));
+    }
+
+    /// Not generic, so that the code of a task is compiled only once.
+    fn supervise(&mut self, name: &'static str, start: Box<dyn FnMut() -> BoxFuture<'static, ()> + Send>) {
+        let workers = self.workers.clone();
+        self.tasks.spawn(async move { workers.supervise(name, start).await });
     }
 
     /// Waits until one worker has done its work.

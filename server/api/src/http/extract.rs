@@ -9,11 +9,12 @@ use percent_encoding::percent_decode_str;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{DeserializeOwned, IgnoredAny, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
+use zeroize::Zeroizing;
 
 use super::buffered::read_body;
 use super::code::Code;
 use super::problem::ApiError;
-use crate::ApiState;
+use crate::{Api, ApiState};
 
 /// The maximum body size of most calls.
 pub(crate) const BODY_BYTES_MAX: usize = 64 * 1024;
@@ -23,10 +24,14 @@ const ECHO_MAX: usize = 64;
 
 /// A JSON body: an object without unknown members. `bytes` is the raw body, used to recognise repeated requests.
 #[derive(Debug)]
-pub struct Json<T, const BYTES_MAX: usize = BODY_BYTES_MAX> {
+pub struct Json<T, const BYTES_MAX: usize = BODY_BYTES_MAX, const IS_FREQUENT: bool = false> {
     pub value: T,
     pub bytes: Bytes,
 }
+
+/// The body of a call that applications make all the time. It is first parsed without tracking the path for an error,
+/// which is faster. Other calls go without, because the second parser doubles the code of each type.
+pub type FrequentJson<T, const BYTES_MAX: usize = BODY_BYTES_MAX> = Json<T, BYTES_MAX, true>;
 
 /// A JSON body whose members are all optional. The body itself can be left out.
 #[derive(Debug)]
@@ -48,17 +53,19 @@ pub struct InPath<const QUERY: bool = false>(pub String);
 #[derive(Debug)]
 pub struct NoQuery;
 
-impl<S: ApiState, T: DeserializeOwned, const BYTES_MAX: usize> FromRequest<S> for Json<T, BYTES_MAX> {
+impl<S, T, const BYTES_MAX: usize, const IS_FREQUENT: bool> FromRequest<S> for Json<T, BYTES_MAX, IS_FREQUENT>
+where
+    S: ApiState,
+    T: DeserializeOwned,
+{
     type Rejection = ApiError;
 
     async fn from_request(request: Request, state: &S) -> Result<Self, ApiError> {
-        refuse_query(request.uri())?;
-        require_json(request.headers())?;
-        let bytes = read_body(request, BYTES_MAX, state.api()).await?;
-        Ok(Self {
-            value: parse_json(&bytes)?,
-            bytes,
-        })
+        let bytes = required_body(request, BYTES_MAX, state.api()).await?;
+        if IS_FREQUENT && let Ok(Object(value)) = serde_json::from_slice(&bytes) {
+            return Ok(Self { value, bytes });
+        }
+        parse_json(&bytes).map(|value| Self { value, bytes })
     }
 }
 
@@ -66,21 +73,30 @@ impl<S: ApiState, T: DeserializeOwned + Default> FromRequest<S> for MaybeJson<T>
     type Rejection = ApiError;
 
     async fn from_request(request: Request, state: &S) -> Result<Self, ApiError> {
-        refuse_query(request.uri())?;
-        let typed = require_json(request.headers());
-        let bytes = read_body(request, BODY_BYTES_MAX, state.api()).await?;
-        if bytes.is_empty() {
-            return Ok(Self {
-                value: T::default(),
-                bytes,
-            });
-        }
-        typed?;
-        Ok(Self {
-            value: parse_json(&bytes)?,
-            bytes,
-        })
+        let bytes = optional_body(request, state.api()).await?;
+        let value = if bytes.is_empty() {
+            T::default()
+        } else {
+            parse_json(&bytes)?
+        };
+        Ok(Self { value, bytes })
     }
+}
+
+async fn required_body(request: Request, bytes_max: usize, api: &Api) -> Result<Bytes, ApiError> {
+    refuse_query(request.uri())?;
+    require_json(request.headers())?;
+    read_body(request, bytes_max, api).await
+}
+
+async fn optional_body(request: Request, api: &Api) -> Result<Bytes, ApiError> {
+    refuse_query(request.uri())?;
+    let typed = require_json(request.headers());
+    let bytes = read_body(request, BODY_BYTES_MAX, api).await?;
+    if !bytes.is_empty() {
+        typed?;
+    }
+    Ok(bytes)
 }
 
 impl<S: ApiState, T: DeserializeOwned> FromRequestParts<S> for Query<T> {
@@ -210,34 +226,39 @@ where
     Ok(Option::<Object<T>>::deserialize(deserializer)?.map(|Object(value)| value))
 }
 
-/// Parses a JSON object. Tracking the path of an error is slow, so the body is parsed a second time for it after a
-/// failure.
-pub(crate) fn parse_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ApiError> {
-    let read = |bytes: &[u8]| serde_json::from_slice(bytes).map(|Object(value)| value);
-    let error = match read(bytes) {
-        Ok(value) => return Ok(value),
-        Err(error) => error,
-    };
-    // Windows editors save files with a byte-order mark, or in UTF-16.
-    match pasted::decode(bytes) {
-        Ok(text) if text.as_bytes() != bytes => {
-            read(text.as_bytes()).map_err(|error| explain::<T>(text.as_bytes(), &error))
-        }
-        Ok(_) => Err(explain::<T>(bytes, &error)),
-        Err(fault) => Err(ApiError::field("body", format!("not valid JSON: it {fault}"))),
+/// Parses a JSON object.
+fn parse_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ApiError> {
+    parse_utf8(bytes).or_else(|error| parse_utf8(in_utf8(bytes, error)?.as_bytes()))
+}
+
+fn parse_utf8<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ApiError> {
+    let mut parser = serde_json::Deserializer::from_slice(bytes);
+    match serde_path_to_error::deserialize(&mut parser) {
+        Ok(Object(value)) => parser.end().map(|()| value).map_err(not_json),
+        Err(error) => Err(explain(bytes, error)),
     }
 }
 
-fn explain<T: DeserializeOwned>(bytes: &[u8], error: &serde_json::Error) -> ApiError {
+/// Converts a file that a Windows editor has saved with a byte-order mark, or in UTF-16. Returns `error` for a text that
+/// needs no conversion.
+fn in_utf8(bytes: &[u8], error: ApiError) -> Result<Zeroizing<String>, ApiError> {
+    match pasted::decode(bytes) {
+        Ok(text) if text.as_bytes() == bytes => Err(error),
+        Ok(text) => Ok(text),
+        Err(fault) => Err(not_json(format_args!("it {fault}"))),
+    }
+}
+
+fn explain(bytes: &[u8], error: serde_path_to_error::Error<serde_json::Error>) -> ApiError {
     // Serde reports an enum value of the wrong type as a syntax error. Parsing the whole text shows whether it is one.
-    if let Err(syntax) = serde_json::from_slice::<IgnoredAny>(bytes) {
-        return ApiError::field("body", format!("not valid JSON: {syntax}"));
+    match serde_json::from_slice::<IgnoredAny>(bytes) {
+        Err(syntax) => not_json(syntax),
+        Ok(_) => field_error(&error.path().to_string(), &error.into_inner().to_string()),
     }
-    let located = serde_path_to_error::deserialize::<_, Object<T>>(&mut serde_json::Deserializer::from_slice(bytes));
-    match located {
-        Err(located) => field_error(&located.path().to_string(), &located.into_inner().to_string()),
-        Ok(_) => ApiError::field("body", without_position(&error.to_string())),
-    }
+}
+
+fn not_json(why: impl std::fmt::Display) -> ApiError {
+    ApiError::field("body", format!("not valid JSON: {why}"))
 }
 
 /// Converts serde's `message` about the value at `path` into an error that names the field.
@@ -403,7 +424,15 @@ mod tests {
 
     #[test]
     fn invalid_json_is_reported_as_such() {
-        for body in ["", "{", "nul", "{\"name\": \"\u{1}\"}", "{} {}", "{\"name\": 1.}"] {
+        for body in [
+            "",
+            "{",
+            "nul",
+            "{\"name\": \"\u{1}\"}",
+            "{} {}",
+            "{\"name\": \"a\"} 1",
+            "{\"name\": 1.}",
+        ] {
             let (field, problem) = error_of(body);
             assert_eq!(field, "body", "{body}");
             assert!(problem.starts_with("not valid JSON: "), "{body}: {problem}");

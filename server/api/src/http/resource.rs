@@ -50,7 +50,19 @@ impl<T> Resource<T> {
 
 impl<T: Serialize> IntoResponse for Resource<T> {
     fn into_response(self) -> Response {
-        let body = match serde_json::to_vec(&self.body) {
+        let json = Resource {
+            body: serde_json::to_vec(&self.body),
+            version: self.version,
+            location: self.location,
+        };
+        json.respond()
+    }
+}
+
+impl Resource<serde_json::Result<Vec<u8>>> {
+    /// Not generic, so that it is compiled only once.
+    fn respond(self) -> Response {
+        let body = match self.body {
             Ok(body) => body,
             Err(error) => return ApiError::internal(error).into_response(),
         };

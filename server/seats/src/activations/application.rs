@@ -18,7 +18,7 @@ use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::activation_refusals::ended_because;
 use usher_api::http::code::Code;
-use usher_api::http::extract::{Json, maybe_object};
+use usher_api::http::extract::{FrequentJson, Json, maybe_object};
 use usher_api::http::machine::Machine;
 use usher_api::http::problem::ApiError;
 use usher_api::http::seat_text::KeyText;
@@ -124,7 +124,7 @@ impl PermitRequest {
 pub(crate) async fn check_permit(
     State(api): State<Api>,
     headers: HeaderMap,
-    request: Json<PermitRequest>,
+    request: FrequentJson<PermitRequest>,
 ) -> Result<Answer<Permit>, ApiError> {
     let result = Measured::begin(&api, CallKind::Heartbeat).end(check(&api, &headers, request.value).await);
     let result = result.map_err(|error| soften(&api, error));
