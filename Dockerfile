@@ -18,8 +18,8 @@ RUN apt-get update && apt-get install --yes --no-install-recommends python3
 WORKDIR /source
 COPY . .
 COPY --from=console /source/web-ui/dist/ui /console
-# A profile of Cargo.toml. `dev` compiles faster, and is only for tests.
-ARG PROFILE=release
+# A profile of Cargo.toml. `release` compiles faster and in less memory, and `dev` is only for tests.
+ARG PROFILE=dist
 RUN USHER_UI_DIST=/console cargo install --locked --path . --bin usher --profile "$PROFILE" --root /built
 # The license texts of the console's libraries.
 COPY --from=console /source/web-ui/node_modules web-ui/node_modules

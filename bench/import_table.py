@@ -1,7 +1,7 @@
 """Measures `usher import` on three nodes, with a tenth of the rows and with all. Then kills the leader half way through
 another table and repeats that import.
 
-.venv/bin/python bench/import_table.py target/release/usher [ROWS]
+.venv/bin/python bench/import_table.py target/dist/usher [ROWS]
 """
 
 import json

@@ -12,13 +12,13 @@ KILLS=${KILLS:-50}                # how often the leader is killed
 SESSIONS=${SESSIONS:-100000}      # live sessions, to measure memory and restart
 ROUNDS=${ROUNDS:-2000}            # how often the SDK verifies each chain
 OUT=${OUT:-}                      # JSON file for all figures
-usher=${USHER:-${CARGO_TARGET_DIR:-target}/release/usher}
+usher=${USHER:-${CARGO_TARGET_DIR:-target}/dist/usher}
 
 export LC_ALL=C
 unset "${!USHER_@}"
 python=.venv/bin/python
 test -x $python || { echo "$python does not exist: run \`make bench\`" >&2 && exit 1; }
-test -x "$usher" || { echo "$usher does not exist: run \`cargo build --release --package usher\`, or set USHER to another binary" >&2 && exit 1; }
+test -x "$usher" || { echo "$usher does not exist: run \`cargo build --profile dist\`, or set USHER to another binary" >&2 && exit 1; }
 # Not in /tmp, which may be in memory: the nodes must write to a disk.
 facts=$(mktemp -d -p "${TMPDIR:-/var/tmp}")
 

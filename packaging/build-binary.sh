@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the release binary that goes into every package, and prints its path.
+# Builds the binary that goes into every package, and prints its path.
 #
 # Zig links it against an old glibc, so that it does not need the glibc of this machine. GLIBC=2.28 selects another one.
 set -euo pipefail
@@ -14,9 +14,9 @@ scripts/venv.sh "$tools" cargo-zigbuild==0.24.1 ziglang==0.17.1
 
 # RUSTFLAGS replaces the flags of .cargo/config.toml, which only tests need.
 PATH=$tools/bin:$PATH RUSTFLAGS="--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo" \
-    cargo zigbuild --release --locked --package usher --target "$triple.$glibc" >&2
+    cargo zigbuild --profile dist --locked --package usher --target "$triple.$glibc" >&2
 
-binary=$(realpath "${CARGO_TARGET_DIR:-target}/$triple/release/usher")
+binary=$(realpath "${CARGO_TARGET_DIR:-target}/$triple/dist/usher")
 needed=$(packaging/needed-glibc.sh "$binary")
 if ! printf '%s\n' "$needed" "$glibc" | sort --version-sort --check=quiet; then
     echo "$binary needs glibc $needed, not $glibc" >&2

@@ -53,7 +53,7 @@ class Settings:
             workers=_count("WORKERS", 2),
             redis_fsync=_one_of("REDIS_FSYNC", "everysec", "always"),
             out=os.environ.get("OUT") or "",
-            usher=Path(os.environ.get("USHER") or target / "release/usher").absolute(),
+            usher=Path(os.environ.get("USHER") or target / "dist/usher").absolute(),
             etcd=os.environ.get("ETCD") or "",
             build=Path(os.environ.get("BUILD") or target / "peers").absolute(),
             # Not /tmp, which may be in memory. The measured systems must write to a disk.

@@ -31,7 +31,7 @@ pub fn planted(name: &str) -> bool {
 
 
 def build(target: pathlib.Path, tree: pathlib.Path) -> pathlib.Path:
-    environment = cargo_environment(target)
+    environment = cargo_environment(target) | {"USHER_UI": "none"}
     # The debug assertions of the ledger and of openraft would stop a node before clients notice the bug. They are off,
     # so that the checkers have to find it.
     unasserted = [

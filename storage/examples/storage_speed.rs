@@ -1,4 +1,4 @@
-//! Measures the storage on this machine's disk: `cargo run --release -p storage --example storage_speed [directory]`.
+//! Measures the storage on this machine's disk: `cargo run --profile dist -p storage --example storage_speed [directory]`.
 
 #![allow(
     clippy::print_stdout,

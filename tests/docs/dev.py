@@ -107,7 +107,7 @@ class Dev:
 
 def introduce(machine: Machine, block: Block) -> None:
     """Starts a development server with the block's command, then runs every example that it prints."""
-    welcome = machine.run(fill(block.text, {"cargo run --": "usher"}))
+    welcome = machine.run(fill(block.text, {"target/demo/usher": "usher"}))
     shown = re.findall(r"^((?:  .*\n|\n(?=  ))+)", welcome, re.MULTILINE)
     expect([line.split()[0] for line in shown] == ["curl", "import", "export"], "it shows three examples", welcome)
     curl, python, commands = map(textwrap.dedent, shown)

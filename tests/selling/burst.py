@@ -1,6 +1,6 @@
 """Measures acquires on three nodes while a burst of Stripe's webhooks creates licenses.
 
-    tests/kit/without-network.sh .venv/bin/python -m tests.selling.burst target/release/usher
+    tests/kit/without-network.sh .venv/bin/python -m tests.selling.burst target/dist/usher
 
 The webhooks go to the leader, each on a new connection, in two ways. "in turn": eight senders each wait for an answer,
 so the server sets the pace. "at once": all are sent before the first answer is read.

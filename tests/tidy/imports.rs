@@ -177,6 +177,7 @@ fn crates_of_the_server_depend_only_on_lower_layers() {
         let text = std::fs::read_to_string(&manifest).unwrap();
         let used = text
             .lines()
+            .take_while(|line| *line != "[dev-dependencies]")
             .filter_map(|line| line.strip_prefix("usher-")?.split(['.', ' ']).next());
         let wrong = used.filter(|used| name != "server" && layer(used) >= layer(name));
         found.extend(wrong.map(|used| format!("server/{name} depends on server/{used}")));

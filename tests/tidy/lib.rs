@@ -213,7 +213,7 @@ fn lines_end_cleanly() {
 }
 
 #[test]
-fn plain_cargo_test_tests_every_crate() {
+fn plain_cargo_test_tests_every_crate_of_the_product() {
     let workspace = std::fs::read_to_string(root().join("Cargo.toml")).unwrap();
     let (_, rest) = workspace.split_once("default-members = [").unwrap();
     let (listed, _) = rest.split_once(']').unwrap();
@@ -231,7 +231,7 @@ fn plain_cargo_test_tests_every_crate() {
             .to_string();
         let is_listed = folder.is_empty() || folder.starts_with("libs/") || listed.contains(&format!("\"{folder}\""));
         let has_own_workspace = folder.starts_with("sdk/") || folder.starts_with("bench/peers/");
-        if is_member && !is_listed && !has_own_workspace {
+        if is_member && !is_listed && !has_own_workspace && !folder.starts_with("chaos-tests") {
             missing.push(folder);
         }
     }

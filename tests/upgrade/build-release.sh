@@ -28,10 +28,12 @@ proptest.workspace = true
 reqwest = { workspace = true, features = ["stream"] }
 tokio = { workspace = true, features = ["fs", "io-std", "test-util"] }
 END
+    # Today's profile, for the same reason. The release's own crates are not optimised.
+    sed -i '/^\[profile\./,$d' "$folder/source/Cargo.toml"
+    sed -n '/^\[profile\.dev\]/,/^\[profile\.release\]/p' Cargo.toml | grep -vE '^(licensing|raft|storage) ' >> "$folder/source/Cargo.toml"
     # cargo finds .cargo/config.toml only above a target folder that is inside the repository.
     (cd "$folder/source" && RUSTFLAGS="--cfg tokio_unstable" CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 \
-        CARGO_PROFILE_DEV_OPT_LEVEL=0 CARGO_PROFILE_DEV_DEBUG=false CARGO_PROFILE_DEV_LTO=off \
-        cargo build --config 'profile.dev.package."*".codegen-units=1' --quiet --workspace --bin usher-released)
+        cargo build --quiet --workspace --bin usher-released)
     cp "$target/debug/usher-released" "$folder/usher.partial"
     mv "$folder/usher.partial" "$folder/usher"
     rm -r "$folder/source"

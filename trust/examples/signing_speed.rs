@@ -1,5 +1,5 @@
 //! Prints how many session tokens one core signs and verifies in a second:
-//! `cargo run --release -p trust --example signing_speed`.
+//! `cargo run --profile dist -p trust --example signing_speed`.
 
 #![allow(clippy::print_stdout, reason = "it prints its results")]
 #![allow(clippy::disallowed_methods, reason = "it measures time")]

@@ -1,5 +1,5 @@
 //! How fast the ledger is and how much memory it takes:
-//! `cargo run --release -p licensing --example ledger_speed [SESSIONS]`.
+//! `cargo run --profile dist -p licensing --example ledger_speed [SESSIONS]`.
 //! With `activations` in place of the number: the memory of a million activations, and what they cost other calls.
 //! With `queue`: what 1,000 tickets and 1,000 rules cost the calls of their own license and of others.
 //! With `holds`: the longest commands that one customer can cause.

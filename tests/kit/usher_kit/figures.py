@@ -26,9 +26,9 @@ def origin(build: str) -> Json | None:
 
 def origin_of(usher: Path) -> Json | None:
     """The origin of a benchmark of this binary."""
-    if found := origin("release"):
-        built = Path(os.environ.get("CARGO_TARGET_DIR") or REPOSITORY / "target") / "release" / "usher"
-        expect(usher.resolve() == built.resolve(), "RECORD=1 measures the release build that make has just made", usher)
+    if found := origin("dist"):
+        built = Path(os.environ.get("CARGO_TARGET_DIR") or REPOSITORY / "target") / "dist" / "usher"
+        expect(usher.resolve() == built.resolve(), "RECORD=1 measures the build that make has just made", usher)
     return found
 
 
