@@ -33,7 +33,8 @@ if [ -e "$kept" ] && [ ! -e "$marker" ]; then
 fi
 if ! { builds_are_usable && update; } 2> /dev/null; then
     rm -rf "$kept"
-    make --no-print-directory outdated
+    # The old builds of our own crates would fill the disk.
+    cargo clean --quiet --workspace
     echo "$compilers" > "$marker"
     git init --quiet --initial-branch main "$kept"
     update

@@ -1,89 +1,79 @@
-# The benchmarks; see docs/internals/measuring.md. The Makefile includes this file.
+# The benchmarks; see docs/internals/measuring.md.
 
 # Turns the variables that are set into options: $(call options,rounds=ROUNDS out=OUT) gives `--rounds 5` for ROUNDS=5.
 options = $(strip $(foreach pair,$(1),$(call option,$(subst =, ,$(pair)))))
 option = $(if $($(lastword $(1))),--$(firstword $(1)) $($(lastword $(1))))
 
-# A release build embeds the console, and cargo would notice a missing Node.js only after it has compiled the dependencies.
-release-tools: c-library-tools web-docs
+# The binary to measure; by default, a new build with the profile of the packages.
+BINARY ?=
+MEASURED = $(or $(BINARY),$(TARGET)/dist/usher)
+# The duration of each flood of `make bench-flood`.
+FLOOD_SECONDS ?= 600
+
+# Without the flags of .cargo/config.toml, which only tests need. It embeds the console, and cargo would notice a missing
+# Node.js only after it has compiled the dependencies.
+measured-binary: $(KIT) $(if $(BINARY),,debian/cc web-docs)
+	$(if $(BINARY),,RUSTFLAGS= cargo build --package usher --profile dist --locked --quiet)
+
+bench-steps bench-counts: export CARGO_PROFILE_DIST_STRIP := none
 
 ##@ Benchmarks
 
-bench-webhooks: network-namespace selling-tools release-tools ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe: WEBHOOKS=n ROUNDS=n
-	$(RELEASE)
-	$(ISOLATED) $(PYTHON) -m tests.selling.burst $(TARGET)/release/usher $(call options,webhooks=WEBHOOKS rounds=ROUNDS)
+bench-webhooks: network-namespace selling-tools measured-binary ## Measure acquires during a burst of 500 webhooks from a stand-in for Stripe: WEBHOOKS=n ROUNDS=n
+	$(ISOLATED) $(PYTHON) -m tests.selling.burst $(MEASURED) $(call options,webhooks=WEBHOOKS rounds=ROUNDS)
 
-bench: $(KIT) release-tools ## Benchmark a release build: see docs/internals/measuring.md
-	$(RELEASE)
-	bash bench/measure.sh
+bench: measured-binary ## Benchmark an optimised build: see docs/internals/measuring.md
+	$(if $(BINARY),USHER=$(BINARY)) bash bench/measure.sh
 
 figures: $(KIT) ## Write the tables of the README and the manual from what benchmarks stored with RECORD=1
 	$(PYTHON) bench/publish.py
 
-peers-tools:
-	@$(if $(findstring classic,$(or $(SYSTEMS),classic)),$(NEED) redis-server=redis-server $(if $(shell command -v initdb),,postgresql))
+bench-peers: $(if $(findstring classic,$(or $(SYSTEMS),classic)),debian/classic-server) measured-binary ## Compare usher with etcd and a classic server: see bench/peers/README.md
+	$(if $(BINARY),USHER=$(BINARY)) $(PYTHON) bench/peers/run.py
 
-bench-peers: peers-tools $(KIT) release-tools ## Compare usher with etcd and a classic server: see bench/peers/README.md
-	$(RELEASE)
-	$(PYTHON) bench/peers/run.py
+bench-steps: root-user debian/perf measured-binary ## Count the system calls, wake-ups, allocations and more of one heartbeat; needs root; SPREAD=1
+	$(PYTHON) bench/steps.py $(MEASURED) $(if $(SPREAD),--spread)
 
-perf-tools: root-user
-	@$(NEED) linux-perf=perf binutils=nm
-
-bench-steps: perf-tools $(KIT) release-tools ## Count the system calls, wake-ups, allocations and more of one heartbeat; needs root; SPREAD=1
-	CARGO_PROFILE_RELEASE_STRIP=none $(RELEASE)
-	$(PYTHON) bench/steps.py $(TARGET)/release/usher $(if $(SPREAD),--spread)
-
-counts-tools:
-	@$(NEED) valgrind=valgrind strace=strace
-
-bench-counts: counts-tools $(KIT) release-tools ## Count the instructions, allocations and copies of each seat call: RECORD=1 BEFORE=path of another build TOP=n
-	CARGO_PROFILE_RELEASE_STRIP=none $(RELEASE)
-	$(PYTHON) bench/counts.py $(TARGET)/release/usher $(if $(RECORD),--record) $(call options,before=BEFORE top=TOP)
+bench-counts: debian/valgrind measured-binary ## Count the instructions, allocations and copies of each seat call: RECORD=1 BEFORE=path of another build TOP=n
+	$(PYTHON) bench/counts.py $(MEASURED) $(if $(RECORD),--record) $(call options,before=BEFORE top=TOP)
 	cargo test --locked --quiet -p licensing --test ledger counts
 
-bench-permits: $(KIT) release-tools ## Measure checks of permits with a million activations: COUNT=n
-	$(RELEASE)
-	$(PYTHON) bench/permits.py $(TARGET)/release/usher $(COUNT)
+bench-permits: measured-binary ## Measure checks of permits with a million activations: COUNT=n
+	$(PYTHON) bench/permits.py $(MEASURED) $(COUNT)
 
-bench-many: $(KIT) release-tools ## Benchmark a million live sessions: SESSIONS=n EXPIRING=n BEAT_SECONDS=n BEFORE="other builds" OUT=file (12 minutes each)
-	$(RELEASE)
-	$(PYTHON) bench/many.py $(TARGET)/release/usher $(call options,sessions=SESSIONS ends=EXPIRING seconds=BEAT_SECONDS before=BEFORE out=OUT)
+bench-many: measured-binary ## Benchmark a million live sessions: SESSIONS=n EXPIRING=n BEAT_SECONDS=n BEFORE="other builds" OUT=file (12 minutes each)
+	$(PYTHON) bench/many.py $(MEASURED) $(call options,sessions=SESSIONS ends=EXPIRING seconds=BEAT_SECONDS before=BEFORE out=OUT)
 
-bench-scale: $(KIT) release-tools ## Benchmark lists and usage figures of a large cluster: LICENSES=n SESSIONS=n DAYS=n ROUNDS=n KEEP=dir OUT=file (10 minutes)
-	$(RELEASE)
-	$(PYTHON) bench/scale.py $(TARGET)/release/usher $(call options,licenses=LICENSES sessions=SESSIONS days=DAYS rounds=ROUNDS keep=KEEP out=OUT)
+bench-scale: measured-binary ## Benchmark lists and usage figures of a large cluster: LICENSES=n SESSIONS=n DAYS=n ROUNDS=n KEEP=dir OUT=file (10 minutes)
+	$(PYTHON) bench/scale.py $(MEASURED) $(call options,licenses=LICENSES sessions=SESSIONS days=DAYS rounds=ROUNDS keep=KEEP out=OUT)
 
-bench-lists: $(KIT) release-tools ## Measure pages of lists with up to a million licenses: LICENSES="n n" BEFORE=path of another build
-	$(RELEASE)
-	$(PYTHON) bench/lists.py $(TARGET)/release/usher $(call options,sizes=LICENSES before=BEFORE)
+bench-lists: measured-binary ## Measure pages of lists with up to a million licenses: LICENSES="n n" BEFORE=path of another build
+	$(PYTHON) bench/lists.py $(MEASURED) $(call options,sizes=LICENSES before=BEFORE)
 
-bench-sizing: $(KIT) release-tools ## Measure what a license, session or activation takes, and fill a node with 400 MB: COUNT=n
-	$(RELEASE)
-	$(PYTHON) bench/sizing.py $(TARGET)/release/usher $(COUNT)
+bench-sizing: measured-binary ## Measure what a license, session or activation takes, and fill a node with 400 MB: COUNT=n
+	$(PYTHON) bench/sizing.py $(MEASURED) $(COUNT)
 	cargo run --locked --quiet -p storage --example usage_size
-	$(PYTHON) bench/memory_cap.py $(TARGET)/release/usher
+	$(PYTHON) bench/memory_cap.py $(MEASURED)
 
-bench-flood: $(KIT) $(if $(BINARY),,release-tools) ## Flood three nodes with one customer's keys: FLOOD_SECONDS=n BINARY=path OUT=file (25 minutes)
-	$(if $(BINARY),,$(RELEASE))
-	$(PYTHON) bench/flood.py $(or $(BINARY),$(TARGET)/release/usher) --seconds $(FLOOD_SECONDS) $(if $(OUT),--out $(OUT))
+bench-flood: measured-binary ## Flood three nodes with one customer's keys: FLOOD_SECONDS=n BINARY=path OUT=file (25 minutes)
+	$(PYTHON) bench/flood.py $(MEASURED) --seconds $(FLOOD_SECONDS) $(if $(OUT),--out $(OUT))
 
-bench-heaviest: $(KIT) ## Repeat a customer's heaviest calls on a node with 400 MB and a disk of 1 GB; needs root: BINARY=path ONLY=name
-	$(if $(BINARY),,$(RELEASE))
-	cargo run --locked --quiet --release -p licensing --example ledger_speed holds
+bench-heaviest: measured-binary ## Repeat a customer's heaviest calls on a node with 400 MB and a disk of 1 GB; needs root: BINARY=path ONLY=name
+	cargo run --locked --quiet --profile dist -p licensing --example ledger_speed holds
 	@mkdir -p $(TARGET)/small-disk
 	unshare --mount sh -c 'mount -t tmpfs -o size=1000m usher $(TARGET)/small-disk && TMPDIR=$(TARGET)/small-disk \
-		$(PYTHON) bench/heaviest.py $(or $(BINARY),$(TARGET)/release/usher) $(if $(ONLY),--only $(ONLY))'
+		$(PYTHON) bench/heaviest.py $(MEASURED) $(if $(ONLY),--only $(ONLY))'
 
-flood: build $(KIT) ## Check with short floods and small budgets that one customer cannot harm another
+flood: $(KIT) server ## Check with short floods and small budgets that one customer cannot harm another
 	$(PYTEST) bench/test_flood.py bench/test_heaviest.py
 
-bench-pools: network-namespace $(KIT) $(if $(BINARY),,release-tools) ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: COUNT=jobs ROUNDS=n BINARY=path OUT=picture.svg
-	$(if $(BINARY),,$(RELEASE))
-	$(ISOLATED) $(PYTHON) -m tests.pools.jobs $(or $(BINARY),$(TARGET)/release/usher) $(call options,jobs=COUNT picture=OUT)
-	$(ISOLATED) $(PYTHON) -m tests.pools.speed $(or $(BINARY),$(TARGET)/release/usher) $(call options,rounds=ROUNDS)
-	$(ISOLATED) $(PYTHON) -m tests.pools.many_units $(or $(BINARY),$(TARGET)/release/usher) $(call options,rounds=ROUNDS)
+bench-pools: network-namespace measured-binary ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: COUNT=jobs ROUNDS=n BINARY=path OUT=picture.svg
+	$(ISOLATED) $(PYTHON) -m tests.pools.jobs $(MEASURED) $(call options,jobs=COUNT picture=OUT)
+	$(ISOLATED) $(PYTHON) -m tests.pools.speed $(MEASURED) $(call options,rounds=ROUNDS)
+	$(ISOLATED) $(PYTHON) -m tests.pools.many_units $(MEASURED) $(call options,rounds=ROUNDS)
 
-bench-backup: $(KIT) release-tools ## Benchmark a backup and a restore of a million live sessions: LICENSES=n SESSIONS=n DAYS=n OUT=file
-	$(RELEASE)
-	$(PYTHON) bench/backups.py $(TARGET)/release/usher $(call options,licenses=LICENSES sessions=SESSIONS days=DAYS out=OUT)
+bench-backup: measured-binary ## Benchmark a backup and a restore of a million live sessions: LICENSES=n SESSIONS=n DAYS=n OUT=file
+	$(PYTHON) bench/backups.py $(MEASURED) $(call options,licenses=LICENSES sessions=SESSIONS days=DAYS out=OUT)
+
+bench-audit: measured-binary ## Measure the verification of an audit export: RECORDS=n
+	PYTHONPATH=packaging/scripts $(PYTHON) -m tests.verifiers.speed $(MEASURED) $(or $(RECORDS),10000000)

@@ -1,8 +1,8 @@
-# The simulation, the fault tests with real processes, and the fuzzers. The Makefile includes this file.
+# The simulation, the fault tests with real processes, and the fuzzers.
 
 CHAOS := $(TARGET)/debug/chaos
 # The binary of `build` for the profile `dev`; only other profiles need a separate build.
-SIMULATE = $(if $(filter dev,$(PROFILE)),$(TARGET)/debug/simulate,cargo run --locked --quiet --profile $(PROFILE) -p chaos-tests --bin simulate --)
+SIMULATE = $(if $(filter dev,$(PROFILE)),$(TARGET)/debug/simulate,USHER_UI=none cargo run --locked --quiet --profile $(PROFILE) -p chaos-tests --bin simulate --)
 
 # A mount namespace that another test creates would get a copy of a test disk's mount, and keep it from being unmounted.
 OWN_MOUNTS = $$(unshare --mount true 2> /dev/null && echo unshare --mount)
@@ -18,8 +18,6 @@ PROFILE ?= dev
 JOBS ?= $(shell nproc)
 RESULTS ?=
 FROM ?= 1
-# Packages for fault injection. Without them, the storm prints what it skips.
-CHAOS_PACKAGES := iptables strace libfaketime iproute2 nftables e2fsprogs util-linux
 # Rounds of the process tests in `make test-more`; `make chaos` runs more.
 RUSH_ROUNDS ?= 6
 RACE_ROUNDS ?= 2
@@ -48,7 +46,7 @@ bootstraps: build ## Run seeds in which three empty nodes are started, wiped and
 years: build ## Run seeds in which years pass, clocks are wrong, and certificates and grants end: SEEDS=n FROM=seed JOBS=n
 	$(SIMULATE) --years many $(FROM) $(SEEDS) --jobs $(JOBS)
 
-planted: $(VENV)/.installed ## Plant deliberate bugs, and check that the simulation and the suites find each (over an hour)
+planted: $(KIT) ## Plant deliberate bugs, and check that the simulation and the suites find each (over an hour)
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --ledger $(if $(TABLE),--table $(TABLE))
 	$(PYTHON) chaos-tests/planted/run.py $(TARGET) --jobs $(JOBS) $(if $(TABLE),--table $(TABLE))
 	$(PYTHON) chaos-tests/planted/suites.py $(TARGET)
@@ -66,13 +64,9 @@ chaos: chaos-tools ## Run long fault tests: simulation (SEEDS=n), then processes
 	$(MAKE) --no-print-directory sim PROFILE=simulation SEEDS=$(if $(filter 12,$(SEEDS)),200,$(SEEDS))
 	$(MAKE) --no-print-directory processes RUSH_ROUNDS=50 RACE_ROUNDS=20 KILL_ROUNDS=20 POWER_ROUNDS=20 STORM_MINUTES=$(or $(MINUTES),10)
 
-storm: build chaos-tools $(VENV)/.installed ## Inject every kind of fault into real servers: MINUTES=n SEED=n RESULTS=file
+storm: build chaos-tools $(KIT) ## Inject every kind of fault into real servers: MINUTES=n SEED=n RESULTS=file
 	$(STORM) --minutes $(or $(MINUTES),10)
 
-chaos-tools:
-	@$(NEED) --optional $(CHAOS_PACKAGES)
-
 # `TARGET` is a fuzz target only when given on the command line; otherwise it is cargo's target folder.
-fuzz: ## Fuzz the parsers of outside input: MINUTES=n in total, JOBS=n in parallel, TARGET=name for one
-	@$(NEED) g++=c++
+fuzz: debian/c ## Fuzz the parsers of outside input: MINUTES=n in total, JOBS=n in parallel, TARGET=name for one
 	python3 chaos-tests/fuzz/run.py --minutes $(or $(MINUTES),10) --jobs $(JOBS) $(if $(filter command,$(firstword $(origin TARGET))),--target $(TARGET))

@@ -60,7 +60,7 @@ class Copy:
         command, environment = ["make", *shlex.split(arguments)], cargo_environment(self._target)
         environment.pop("MAKEFLAGS", None)
         if self._name != "billing":
-            command += ["--assume-old=build", f"USHER={self._real_target}/debug/usher"]
+            command += ["--assume-old=build", "--assume-old=server", f"USHER={self._real_target}/debug/usher"]
         if self._name == "console":
             environment["USHER_UI_DIST"] = str(self._tree / "web-ui/dist/ui")
         log = self.log(bug)
@@ -111,7 +111,7 @@ def main() -> None:
         parser.error(f"there is no bug or list {', '.join(sorted(unknown))}")
     target, missed = Path(asked.target).resolve(), 0
     # What the copies start from. The kit must be installed from here, because its installation remembers the folder.
-    for goal in ("console", "build", ".venv/.kit"):
+    for goal in ("web-docs", "build", "tools"):
         subprocess.run(["make", "--silent", goal, f"CARGO_TARGET_DIR={target}"], cwd=ROOT, check=True)
     for name, bugs in lists.items():
         if chosen := [bug for bug in bugs if not asked.only or {name, bug["name"]} & set(asked.only)]:

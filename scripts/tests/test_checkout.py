@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 
 SCRIPT = Path(__file__).parents[2] / ".ci/checkout.sh"
-MAKEFILE = "outdated:\n\t@echo cleaned\n"
 LONG_AGO = 1_000_000_000
 
 # None deletes a file.
@@ -40,9 +39,12 @@ def check_out(kept: Path) -> str:
 
 @pytest.fixture
 def kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    write(tmp_path, {"bin/cargo": '#!/bin/sh\n[ "$1" != clean ] || echo cleaned\n'})
+    (tmp_path / "bin/cargo").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
     git("init", tmp_path / "clone")
     monkeypatch.chdir(tmp_path / "clone")
-    commit({"Makefile": MAKEFILE, ".gitignore": "dist\n.venv\n", "same.rs": "same", "other.rs": "first"})
+    commit({"Makefile": "", ".gitignore": "dist\n.venv\n", "same.rs": "same", "other.rs": "first"})
     kept = tmp_path / "kept"
     check_out(kept)
     write(kept, {"web-ui/dist/stamp": ""})
@@ -72,7 +74,7 @@ def test_what_a_run_left_and_what_is_not_committed_is_not_tested(kept: Path) -> 
     [
         {"other.rs": None},
         {"other.rs": None, "renamed.rs": "first"},
-        {"Makefile": MAKEFILE + "\n"},
+        {"Makefile": "\n"},
         {"sdk/c.mk": ""},
         {"sdk/Cargo.lock": ""},
     ],
@@ -96,10 +98,9 @@ def test_a_run_that_was_killed_does_not_stop_the_next(kept: Path) -> None:
     assert (kept / "other.rs").read_text() == "second"
 
 
-def test_a_new_compiler_builds_everything_again(kept: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_new_compiler_builds_everything_again(kept: Path, tmp_path: Path) -> None:
     write(tmp_path, {"bin/cc": "#!/bin/sh\necho 99\n"})
     (tmp_path / "bin/cc").chmod(0o755)
-    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
     assert "cleaned" in check_out(kept)
 
 

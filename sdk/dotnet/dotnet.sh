@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs dotnet without a network: that of .venv/dotnet if `make dotnet-sdk` has installed it, else the machine's.
+# Runs dotnet without a network: that of .venv/dotnet if make has installed it, else the machine's.
 set -euo pipefail
 
 top=$(cd "$(dirname "$0")/../.." && pwd)

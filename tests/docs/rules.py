@@ -84,9 +84,9 @@ POOL_PAGES = ("units", "queue", "rules", "schedulers")
 
 # The page, the language and the beginning of a block. The first rule that matches applies.
 RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
-    ("README.md", "sh", "make demo", Elsewhere("`make e2e` takes the same walk")),
+    ("README.md", "sh", "make demo", Elsewhere("`make test` runs it")),
     ("CONTRIBUTING.md", "sh", "make test", Elsewhere("it runs this check")),
-    ("README.md", "sh", "cargo run", lambda reader: partial(introduce, reader.machine("newcomer"))),
+    ("README.md", "sh", "target/demo/usher", lambda reader: partial(introduce, reader.machine("newcomer"))),
     ("docs/start/tutorial.md", "*", "", Elsewhere("test_tutorial.py follows it")),
     ("docs/start/sell-your-app.md", "*", "", Elsewhere("`make one-server-test` follows it")),
     ("docs/operate/one-server.md", "sh", "", Elsewhere("`make one-server-test` runs it")),

@@ -1,4 +1,4 @@
-"""The installer refuses changed bundles before it unpacks them. These tests need no packages: `make installer-test`."""
+"""The installer refuses changed bundles before it unpacks them. These tests need no packages: `make tooling`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The bundle has the SDK's dependencies for other systems than the one that builds it: `make installer-test`."""
+"""The bundle has the SDK's dependencies for other systems than the one that builds it: `make tooling`."""
 
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from chart import ROOT, Object, examples, render, run
 
-TOOLS = Path(sys.prefix, "tofu")
+TOOLS = Path(sys.prefix).with_name("tofu")
 TOFU = TOOLS / "bin/tofu"
 MODULE = "usher/packaging/gke"
 

@@ -38,15 +38,16 @@ class Pool:
         return [stage for stage in self._stages if stage.result is result]
 
     def _start_what_fits(self) -> None:
-        passed = {stage.name for stage in self._stages if stage.has_passed}
+        passed = [stage.entry for stage in self._stages if stage.has_passed]
+        made = {target for entry in passed if "=" not in entry.name for target in entry.targets}
         for stage in self._with(Result.NOT_RUN):
-            if not passed.issuperset(stage.entry.after):
+            if not {entry.name for entry in passed}.issuperset(stage.entry.after):
                 continue
             in_use = sum(running.entry.slots for running in self._with(Result.RUNNING))
             # Small stages do not overtake, or a large one would start last.
             if in_use and in_use + stage.entry.slots > self._slots:
                 return
-            stage.start(self._logs, passed)
+            stage.start(self._logs, made)
             self._print(f"{stage.name} ...")
 
     def _poll(self) -> None:

@@ -1,4 +1,4 @@
-"""One target of the Makefile as a stage of a run: its process, its output and its result."""
+"""Targets of the Makefile as a stage of a run: its process, its output and its result."""
 
 from __future__ import annotations
 
@@ -58,10 +58,9 @@ class Stage:
     def has_passed(self) -> bool:
         return self.result in (Result.PASSED, Result.SKIPS)
 
-    def start(self, logs: Path, passed: Collection[str]) -> None:
-        """Starts the target. Those that have passed are not made again: a build would wait for cargo's lock."""
-        target, *variables = self.name.split()
-        done = [f"--assume-old={name}" for name in passed if name != target and " " not in name]
+    def start(self, logs: Path, made: Collection[str]) -> None:
+        """Starts the targets. Those in `made` are not made again: a build would wait for cargo's lock."""
+        done = [f"--assume-old={target}" for target in made if target not in self.entry.targets]
         # A file, because a server that outlives the stage would keep a pipe open.
         self.log = logs / f"{'-'.join(re.findall(r'[A-Za-z0-9]+', self.name))}.log"
         self._temporary = None if self.entry.on_disk else folder_in_memory()
@@ -69,7 +68,7 @@ class Stage:
         with self.log.open("w") as log:
             print(f"== make {self.name}", file=log, flush=True)
             self._process = subprocess.Popen(
-                ["make", "--no-print-directory", *done, target, *variables],
+                ["make", "--no-print-directory", *done, *self.name.split()],
                 env={**os.environ, "TMPDIR": self._temporary} if self._temporary else None,
                 stdin=subprocess.DEVNULL,
                 stdout=log,

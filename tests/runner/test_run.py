@@ -140,6 +140,12 @@ def test_what_failed_is_repeated_with_its_build_until_it_passes(tmp_path: Path) 
     assert (tmp_path / "builds").read_text() == "built\n" * 3, "once in each run, although `flaky` depends on it"
 
 
+def test_no_target_of_a_passed_stage_is_made_again(tmp_path: Path) -> None:
+    (tmp_path / "mended").touch()
+    assert finish(start(tmp_path, "'good built' = {}\nflaky = { after = ['good built'] }")).status == 0
+    assert (tmp_path / "builds").read_text() == "built\n"
+
+
 def test_the_last_tier_has_all_stages(tmp_path: Path) -> None:
     run = finish(start(tmp_path, "good = {}\n[test-more]\nother = {}\n[test-all]\nbuilt = {}", "test-all"))
     assert list(run.results) == ["good", "other", "built"]
@@ -196,7 +202,7 @@ def test_a_mistake_is_named(tmp_path: Path, stages: str, slots: str, message: st
 
 def test_every_real_stage_is_a_target_and_its_paths_exist() -> None:
     entries, root = tiers.read(HERE / "tiers.toml"), HERE.parents[1]
-    used = {entry.name.split()[0] for entry in entries}
+    used = {target for entry in entries for target in entry.targets}
     # Make succeeds for a name that is only a folder, such as `docs`.
     rules = subprocess.run(["make", "--print-data-base", "help"], cwd=root, capture_output=True, text=True)
     assert used <= set(re.findall(r"^([\w-]+):(?!.*=)", rules.stdout, re.M))

@@ -23,6 +23,10 @@ class Entry:
     on_disk: bool = False
     paths: list[str] = field(default_factory=list)
 
+    @property
+    def targets(self) -> list[str]:
+        return [word for word in self.name.split() if "=" not in word]
+
 
 def read(file: Path) -> list[Entry]:
     """All stages in the order of the file. Each follows the stages that it needs."""

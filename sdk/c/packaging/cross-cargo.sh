@@ -1,7 +1,7 @@
 #!/bin/bash
 # Builds a part of the clients' workspace for a platform, on Linux x86-64, and prints the folder of the target's profiles.
 # Usage: cross-cargo.sh PLATFORM TARGET_FOLDER [ARGUMENT OF cargo build]...
-# The first run installs Rust and zig in .venv/cross. sdk/c/cross.mk lists the Debian packages for each platform.
+# The first run installs Rust and zig in .venv/cross. scripts/tools.mk lists the Debian packages for each platform.
 set -euo pipefail
 
 platform=$1 folder=$(realpath -m "$2")
