@@ -199,7 +199,7 @@ pub async fn serve(
             Some((stream, from, transport)) = accepted.next() => match places.take(from.ip()) {
                 Ok(place) => {
                     let (transport, draining) = (transport.clone(), draining.clone());
-                    connections.spawn(Arc::clone(&shared).connection(stream, transport, from, place, draining));
+                    Arc::clone(&shared).spawn(&mut connections, stream, transport, from, place, draining);
                 }
                 Err(reason) => shared.metrics.connection_refused(reason.name()),
             },
@@ -258,6 +258,19 @@ fn builder(limits: &ServeLimits) -> auto::Builder<TokioExecutor> {
 }
 
 impl Shared {
+    /// Neither generic nor async, so that HTTP and TLS are compiled in this crate, which every release build optimises fully.
+    fn spawn(
+        self: Arc<Self>,
+        connections: &mut JoinSet<()>,
+        stream: BoxStream,
+        transport: Transport,
+        from: SocketAddr,
+        place: Place,
+        draining: watch::Receiver<bool>,
+    ) {
+        connections.spawn(self.connection(stream, transport, from, place, draining));
+    }
+
     async fn connection(
         self: Arc<Self>,
         stream: BoxStream,
