@@ -17,7 +17,7 @@ SHORTER = {
     "--rate 500,1000,2000 --clients 256": "--rate 50,100 --clients 8 --duration 1s --warmup 100ms",
     "--sessions 100000 --interval 300s": "--sessions 50 --interval 2s --clients 8",
     "--kills 20": "--kills 1 --clients 8",
-    "--duration 30s": "--duration 1s --warmup 100ms",
+    "--duration 30s": "--clients 8 --duration 1s --warmup 100ms",
     "--count 100000": "--count 50",
     "--sessions 100000 --per-call 1000": "--sessions 50 --per-call 10 --duration 1s",
 }

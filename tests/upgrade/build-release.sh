@@ -16,7 +16,7 @@ if [ ! -x "$folder/usher" ]; then
     cp rust-toolchain.toml "$folder/source"
     # Under another name, so that it does not replace today's binary, which tests may be using.
     mkdir -p "$folder/source/src/bin"
-    mv "$folder/source/src/main.rs" "$folder/source/src/bin/usher-released.rs"
+    cp "$folder/source/src/main.rs" "$folder/source/src/bin/usher-released.rs"
     # A dependency is shared only if it has the same features. This package is not built, but its features count.
     cat >> "$folder/source/chaos-tests/Cargo.toml" <<'END'
 
@@ -30,10 +30,11 @@ tokio = { workspace = true, features = ["fs", "io-std", "test-util"] }
 END
     # Today's profile, for the same reason. The release's own crates are not optimised.
     sed -i '/^\[profile\./,$d' "$folder/source/Cargo.toml"
-    sed -n '/^\[profile\.dev\]/,/^\[profile\.release\]/p' Cargo.toml | grep -vE '^(licensing|raft|storage) ' >> "$folder/source/Cargo.toml"
+    sed -n '/^\[profile\.dev\]/,/^\[profile\.release\]/p' Cargo.toml >> "$folder/source/Cargo.toml"
+    unoptimised=(--config=profile.dev.package.{licensing,raft,storage,trust}.opt-level=0)
     # cargo finds .cargo/config.toml only above a target folder that is inside the repository.
     (cd "$folder/source" && RUSTFLAGS="--cfg tokio_unstable" CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 \
-        cargo build --quiet --workspace --bin usher-released)
+        cargo build "${unoptimised[@]}" --quiet --workspace --bin usher-released)
     cp "$target/debug/usher-released" "$folder/usher.partial"
     mv "$folder/usher.partial" "$folder/usher"
     rm -r "$folder/source"
