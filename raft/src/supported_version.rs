@@ -100,13 +100,13 @@ mod tests {
             greeting: None,
             address: None,
         };
-        assert_eq!(written(&hello), [&bytes(FIRST_HELLO)[4..], &[4, 0, 0]].concat());
+        assert_eq!(written(&hello), [&bytes(FIRST_HELLO)[4..], &[5, 0, 0]].concat());
         let request: JoinRequest = read(&bytes(FIRST_JOIN_REQUEST));
         let request = JoinRequest {
             supports: SupportedVersion::OURS,
             ..request
         };
-        assert_eq!(written(&request), [&bytes(FIRST_JOIN_REQUEST)[4..], &[4]].concat());
+        assert_eq!(written(&request), [&bytes(FIRST_JOIN_REQUEST)[4..], &[5]].concat());
         assert_eq!(
             read::<JoinRequest>(&frame_of(&written(&request))).supports,
             SupportedVersion::OURS
