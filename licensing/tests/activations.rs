@@ -12,12 +12,10 @@ use licensing::row::Row;
 use licensing::seat::Preview;
 use licensing::time::At;
 use proptest::prelude::*;
-use proptest::strategy::ValueTree;
-use proptest::test_runner::TestRunner;
 
-use crate::examples;
 use crate::random::activations::run;
 use crate::random::{Caller, Run, START, apply_checked, config, proposal};
+use crate::{examples, reach};
 
 /// How often each kind of thing happened.
 type Seen = BTreeMap<&'static str, u32>;
@@ -97,10 +95,6 @@ proptest! {
 
 #[test]
 fn the_random_commands_reach_every_answer_and_every_end() {
-    let (mut runner, mut seen) = (TestRunner::deterministic(), Seen::new());
-    for _ in 0..60 {
-        check(run(150..151).new_tree(&mut runner).unwrap().current(), &mut seen);
-    }
     let ends = examples::activations::deactivations()
         .into_iter()
         .map(licensing::activation::Deactivation::name);
@@ -113,9 +107,12 @@ fn the_random_commands_reach_every_answer_and_every_end() {
         "MOVES_USED_UP",
         "UPDATES_ENDED",
     ];
-    for what in ends.chain(answers) {
-        assert!(seen.get(what).is_some_and(|count| *count >= 3), "{what} in {seen:?}");
-    }
+    let (mut missing, mut seen) = (ends.chain(answers).collect::<Vec<_>>(), Seen::new());
+    reach::all(&run(150..151), |run| {
+        check(run, &mut seen);
+        missing.retain(|what| seen.get(*what).is_none_or(|count| *count < 3));
+        missing.clone()
+    });
 }
 
 #[test]

@@ -10,11 +10,9 @@ use licensing::outcome::Outcome;
 use licensing::seat::Detail;
 use licensing::version::ClusterVersion;
 use proptest::prelude::*;
-use proptest::strategy::ValueTree;
-use proptest::test_runner::TestRunner;
 
-use crate::examples;
 use crate::random::{Caller, Run, START, apply_checked, config, proposal, run};
+use crate::{examples, reach};
 
 /// Applies a run, checks every invariant, and returns the names of the commands that were accepted.
 fn check(run: Run) -> BTreeSet<&'static str> {
@@ -63,12 +61,12 @@ proptest! {
 /// `frozen.rs` makes sure that the examples have every command.
 #[test]
 fn the_generator_makes_every_command() {
-    let mut runner = TestRunner::deterministic();
-    let runs = (0..60).map(|_| run(200..201).new_tree(&mut runner).unwrap().current());
-    let accepted: BTreeSet<_> = runs.flat_map(check).collect();
-    let names = examples::commands().into_iter().map(|(_, command)| command.name());
-    let missing: Vec<_> = names.filter(|name| !accepted.contains(name)).collect();
-    assert!(missing.is_empty(), "never accepted: {missing:?}");
+    let mut missing: Vec<_> = examples::commands().iter().map(|(_, command)| command.name()).collect();
+    reach::all(&run(200..201), |run| {
+        let accepted = check(run);
+        missing.retain(|name| !accepted.contains(name));
+        missing.clone()
+    });
 }
 
 /// A variant's position is frozen, so the commands of each release are the first so many.

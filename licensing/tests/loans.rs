@@ -22,6 +22,7 @@ use crate::random::{
     Caller, Event, START, Vouched, apply_checked, commands, config, event, lending_catalogue, license_id, proposal,
     terms,
 };
+use crate::reach;
 
 type Run = ([PlanTerms; 2], Vec<Event>);
 
@@ -91,13 +92,12 @@ proptest! {
 
 #[test]
 fn the_random_commands_try_to_end_borrowed_sessions() {
-    let mut runner = TestRunner::deterministic();
-    let worlds = (0..60).map(|_| World::after(runs().new_tree(&mut runner).unwrap().current()));
-    let refused: BTreeSet<_> = worlds.flat_map(|world| world.refused).collect();
-    assert!(
-        refused.is_superset(&["heartbeat", "release", "revoke_session"].into()),
-        "{refused:?}"
-    );
+    let mut missing = vec!["heartbeat", "release", "revoke_session"];
+    reach::all(&runs(), |run| {
+        let refused = World::after(run).refused;
+        missing.retain(|command| !refused.contains(command));
+        missing.clone()
+    });
 }
 
 #[test]

@@ -23,6 +23,7 @@ mod people;
 mod permits;
 mod provider_scopes;
 mod random;
+mod reach;
 mod released;
 mod replay;
 mod retention;

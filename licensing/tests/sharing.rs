@@ -12,11 +12,10 @@ use licensing::seat::Preview;
 use licensing::sharing::{Counter, Level, Tenure, Turn};
 use licensing::time::At;
 use proptest::prelude::*;
-use proptest::strategy::ValueTree;
-use proptest::test_runner::TestRunner;
 
 use crate::examples::variant_name;
 use crate::random::{Caller, Run, START, apply_checked, config, proposal, sharing};
+use crate::reach;
 
 /// How often each kind of answer and of state occurred.
 #[derive(Debug, Default)]
@@ -184,11 +183,7 @@ proptest! {
 /// A property that is only ever tried on trivial runs proves nothing.
 #[test]
 fn the_random_commands_reach_every_state_of_sharing() {
-    let (mut runner, mut seen) = (TestRunner::deterministic(), Seen::default());
-    for _ in 0..64 {
-        seen.run(sharing::run(200..201).new_tree(&mut runner).unwrap().current());
-    }
-    let expected = [
+    let mut missing = vec![
         "UnitLimitReached",
         "RuleLimitReached",
         "DeniedByRule",
@@ -225,7 +220,10 @@ fn the_random_commands_reach_every_state_of_sharing() {
         "waited to swap",
         "waited with priority",
     ];
-    for what in expected {
-        assert!(seen.0.get(what).is_some_and(|count| *count >= 3), "{what} in {seen:?}");
-    }
+    let mut seen = Seen::default();
+    reach::all(&sharing::run(200..201), |run| {
+        seen.run(run);
+        missing.retain(|what| seen.0.get(*what).is_none_or(|count| *count < 3));
+        missing.clone()
+    });
 }

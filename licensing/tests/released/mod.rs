@@ -51,15 +51,26 @@ fn the_log_of_a_release_gives_the_same_results() {
     }
 }
 
+/// A restart takes time for each row. So a small ledger restarts after each entry, and a large one less often.
 #[test]
-fn the_log_of_a_release_gives_the_same_results_with_a_restart_after_each_entry() {
+fn the_log_of_a_release_gives_the_same_results_with_restarts() {
+    const ROWS_PER_ENTRY: usize = 50;
     for (release, log) in logs() {
-        replay(release, &log, |ledger| Ledger::from_rows(ledger.rows()).unwrap());
+        let mut pause = 0;
+        replay(release, &log, |ledger| {
+            if pause > 0 {
+                pause -= 1;
+                return ledger;
+            }
+            let rows: Vec<_> = ledger.rows().collect();
+            pause = rows.len() / ROWS_PER_ENTRY;
+            Ledger::from_rows(rows).unwrap()
+        });
     }
 }
 
 /// Applies a log and compares the results of each entry. `restart` is done to the ledger after each.
-fn replay((commit, version): Release, log: &Log, restart: impl Fn(Ledger) -> Ledger) {
+fn replay((commit, version): Release, log: &Log, mut restart: impl FnMut(Ledger) -> Ledger) {
     let mut ledger = Ledger::new();
     for (index, step) in log.steps.iter().enumerate() {
         let entry: Entry = postcard::from_bytes(&step.entry).unwrap();
