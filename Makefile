@@ -82,10 +82,10 @@ demo-build: ## Build target/demo/usher, a link to the debug build, and install t
 	@$(BUILD) --bin usher
 	@mkdir -p $(TARGET)/demo && ln -sf ../debug/usher $(TARGET)/demo/usher
 
-server: debian/cc
+server: debian/compiler
 	$(BUILD) --bin usher --quiet
 
-build: debian/cc ## Build the server, target/debug/usher, the simulation, and the programs that suites call
+build: debian/compiler ## Build the server, target/debug/usher, the simulation, and the programs that suites call
 	$(BUILD) $(PROGRAMS) --quiet
 
 clean: ## Remove all build output
@@ -94,7 +94,6 @@ clean: ## Remove all build output
 
 ##@ Tests
 
-test: export PYTEST_ADDOPTS += -m "not root"
 test: ## Run the lints and the main tests; needs no root
 	$(RUN_TIER)
 

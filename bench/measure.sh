@@ -18,7 +18,7 @@ export LC_ALL=C
 unset "${!USHER_@}"
 python=.venv/bin/python
 test -x $python || { echo "$python does not exist: run \`make bench\`" >&2 && exit 1; }
-test -x "$usher" || { echo "$usher does not exist: run \`cargo build --profile dist\`, or set USHER to another binary" >&2 && exit 1; }
+test -x "$usher" || { echo "$usher does not exist: run \`make bench\`, or set USHER to another binary" >&2 && exit 1; }
 # Not in /tmp, which may be in memory: the nodes must write to a disk.
 facts=$(mktemp -d -p "${TMPDIR:-/var/tmp}")
 

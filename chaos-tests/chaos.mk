@@ -2,7 +2,7 @@
 
 CHAOS := $(TARGET)/debug/chaos
 # The binary of `build` for the profile `dev`; only other profiles need a separate build.
-SIMULATE = $(if $(filter dev,$(PROFILE)),$(TARGET)/debug/simulate,USHER_UI=none cargo run --locked --quiet --profile $(PROFILE) -p chaos-tests --bin simulate --)
+SIMULATE = $(if $(filter dev,$(PROFILE)),$(TARGET)/debug/simulate,env USHER_UI=none cargo run --locked --quiet --profile $(PROFILE) -p chaos-tests --bin simulate --)
 
 # A mount namespace that another test creates would get a copy of a test disk's mount, and keep it from being unmounted.
 OWN_MOUNTS = $$(unshare --mount true 2> /dev/null && echo unshare --mount)

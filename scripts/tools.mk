@@ -4,7 +4,8 @@
 NEED := $(CURDIR)/scripts/need.sh
 
 # Debian's packages by purpose, as arguments of $(NEED). The prerequisite `debian/c+qt` stands for two of these lines.
-DEBIAN_cc := gcc=cc libc6-dev=/usr/include/stdio.h binutils=objcopy
+DEBIAN_compiler := gcc=cc
+DEBIAN_cc := $(DEBIAN_compiler) libc6-dev=/usr/include/stdio.h binutils=objcopy
 DEBIAN_c := $(DEBIAN_cc) g++=c++ cmake=cmake
 DEBIAN_cpp := $(DEBIAN_c)
 DEBIAN_go := pkg-config=pkg-config golang-go=go
@@ -13,7 +14,8 @@ DEBIAN_screen = qt6-qpa-plugins xvfb=Xvfb fonts-dejavu-core $(if $(PICTURE),qt6-
 DEBIAN_jdk := default-jdk-headless=javac
 DEBIAN_java := $(DEBIAN_jdk) junit5=/usr/share/java/junit-platform-console.jar
 DEBIAN_mono := mono-devel=/usr/lib/mono/4.7.2-api
-DEBIAN_linters := g++=c++ clang-format=clang-format clang-tidy=clang-tidy checkstyle=checkstyle
+DEBIAN_clang-format := clang-format=clang-format
+DEBIAN_linters := $(DEBIAN_clang-format) g++=c++ clang-tidy=clang-tidy checkstyle=checkstyle
 DEBIAN_windows-x64 := gcc-mingw-w64-x86-64-win32=x86_64-w64-mingw32-gcc
 DEBIAN_linux-arm64 := gcc-aarch64-linux-gnu=aarch64-linux-gnu-gcc libc6-dev-arm64-cross=/usr/aarch64-linux-gnu/include/stdio.h
 DEBIAN_wine := wine=wine wine64=wine $(DEBIAN_windows-x64)

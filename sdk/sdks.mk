@@ -38,6 +38,8 @@ SDKS ?= python rust c cpp $(LANGUAGES)
 # The SDKs that wrap the Rust client. They run only the cases that are marked for them, unless ALL is set.
 WRAPPERS := c cpp dotnet java node
 ALL ?=
+# Leaves out the cases that need root.
+WITHOUT_ROOT ?=
 # An SDK that has run its cases without root. It then runs only those that need root or another SDK.
 TESTED ?=
 # Cases wait for programs and servers, so more of them run at once than there are cores.
@@ -116,7 +118,7 @@ sdk-lint: debian/linters+qt $(NODE_SDK_MODULES)
 	@clang-format --dry-run --Werror $(JAVA_SOURCES)
 	@checkstyle -c sdk/java/checkstyle.xml $(filter-out %/module-info.java,$(JAVA_SOURCES))
 
-sdk-fix: debian/linters $(foreach sdk,node $(LANGUAGES),$(TOOLS_$(sdk)))
+sdk-fix: debian/clang-format $(foreach sdk,node $(LANGUAGES),$(TOOLS_$(sdk)))
 	$(WITH_NODE) cd sdk/node && npm run --silent fix
 	clang-format -i $(JAVA_SOURCES)
 	$(if $(filter dotnet,$(LANGUAGES)),$(DOTNET) format whitespace sdk/dotnet --folder)
@@ -146,7 +148,7 @@ desktop: network-namespace debian/qt+screen $(KIT) $(call built,c $(LANGUAGES)) 
 
 conformance: $(KIT) $(call built,$(SDKS)) server ## Run the cases that the SDKs share: SDKS="python rust" ONLY=pattern ALL=1
 	SDKS='$(SDKS)' TESTED='$(TESTED)' WRAPPERS='$(if $(ALL),,$(WRAPPERS))' $(foreach sdk,$(SDKS),DRIVER_$(sdk)='$(DRIVER_$(sdk))') \
-		$(PYTEST) --numprocesses $(WORKERS) --dist worksteal sdk/spec/conformance $(CHOSEN)
+		$(PYTEST) --numprocesses $(WORKERS) --dist worksteal sdk/spec/conformance $(CHOSEN) $(if $(WITHOUT_ROOT),-m 'not root')
 
 sdk-interface: $(KIT) ## Check that each SDK has the options and error codes of sdk/spec/interface.toml
 	$(PYTHON) -m pytest --quiet sdk/spec/interface
@@ -160,7 +162,7 @@ COST_dotnet = $(DOTNET) $(BINDINGS)/dotnet/Usher.Tests.dll cost
 COST_java = java -cp $(JAVA_PATH) usher.client.Host cost
 COST_node = node $(BINDINGS)/node/test/cost.js
 
-bench-sdk: network-namespace $(call debian,$(LANGUAGES)) $(KIT) c-library server ## Measure size, memory, threads and time to a seat of the C library, its bindings and Python
+bench-sdk: network-namespace $(call debian,cc $(LANGUAGES)) $(KIT) c-library server ## Measure size, memory, threads and time to a seat of the C library, its bindings and Python
 	cc -O2 -Idist/usher-c/include sdk/c/bench/seat.c dist/usher-c/lib/libusher.a -lpthread -ldl -lm -o $(TARGET)/sdk/seat
 	$(C_RELEASE)
 	$(MAKE) --no-print-directory compare-sdks BINDINGS=$(TARGET)/sdk/bench BUILT_LIBRARY=$(TARGET)/sdk/release/libusher.so

@@ -28,7 +28,7 @@ class Needs:
 def prepare(settings: Settings) -> Needs:
     """Find, install and build; a `SystemExit` names what is missing and how to get it."""
     if not os.access(settings.usher, os.X_OK):
-        raise SystemExit(f"{settings.usher} does not exist: run `cargo build --profile dist`, or set USHER")
+        raise SystemExit(f"{settings.usher} does not exist: run `make bench-peers`, or set USHER")
     nothing = Path(os.devnull)
     python = redis_server = postgres_bin = etcd = driver = floor = nothing
     if {"etcd", "classic"} & settings.programs:

@@ -55,7 +55,7 @@ def counting(target: Path, counts: Path) -> dict[str, str]:
 
 
 def run_tests(usher: Path, counts: Path, variables: dict[str, str]) -> None:
-    subprocess.run(["make", "console", "build", *STAGES], cwd=REPOSITORY, env=variables, check=True)
+    subprocess.run(["make", "web-docs", "build", *STAGES], cwd=REPOSITORY, env=variables, check=True)
     for words in (("run", "-m", "pytest", "--quiet"), ("json", "--quiet", "-o", str(counts / "sdk.json"))):
         command = [sys.executable, "-m", "coverage", *words]
         subprocess.run(command, cwd=REPOSITORY / SDK, env=variables | {"USHER": str(usher)}, check=True)

@@ -68,7 +68,13 @@ class Stage:
         with self.log.open("w") as log:
             print(f"== make {self.name}", file=log, flush=True)
             self._process = subprocess.Popen(
-                ["make", "--no-print-directory", *done, *self.name.split()],
+                [
+                    "make",
+                    "--no-print-directory",
+                    *([] if self.entry.gate else ["--keep-going"]),
+                    *done,
+                    *self.name.split(),
+                ],
                 env={**os.environ, "TMPDIR": self._temporary} if self._temporary else None,
                 stdin=subprocess.DEVNULL,
                 stdout=log,

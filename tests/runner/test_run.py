@@ -88,6 +88,12 @@ def test_a_failure_prints_its_output_and_stops_only_what_needs_it(tmp_path: Path
     assert "output of other one" in (tmp_path / "target/test-logs/other-WORD-one.log").read_text()
 
 
+def test_a_stage_continues_with_its_other_targets_after_a_failure(tmp_path: Path) -> None:
+    run = finish(start(tmp_path, "'bad good' = {}"))
+    assert run.results == {"bad good": "FAILED"}
+    assert "output of good" in run.output
+
+
 def test_stages_that_fit_run_at_the_same_time(tmp_path: Path) -> None:
     assert finish(start(tmp_path, "left = { slots = 2 }\nright = { slots = 2 }")).status == 0
 

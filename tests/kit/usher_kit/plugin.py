@@ -13,7 +13,7 @@ from .network import require_isolation
 
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "loopback_only: it names no other host to a server, so it needs no namespace")
-    config.addinivalue_line("markers", "root: only root can run it, so `make test` leaves it to `make test-more`")
+    config.addinivalue_line("markers", "root: only root can run it, so it belongs in `make test-more`")
 
 
 @pytest.hookimpl(tryfirst=True)
