@@ -131,7 +131,7 @@ async fn an_upgrade_is_finished_only_while_every_node_responds() {
                 &progress["supported_by_all"],
                 &progress["waiting_for"]
             ),
-            (&json!(4), &json!(4), &json!([]))
+            (&json!(5), &json!(5), &json!([]))
         );
     }
     until("the version on the other node", async || {
