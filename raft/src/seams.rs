@@ -10,7 +10,7 @@ use std::sync::Arc;
 use rtime_clock::adjtime::{Timex, adjtimex};
 use storage::disk::Disk;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::{TcpListener, TcpSocket, TcpStream, lookup_host};
 
 /// A boxed future, for traits that are used as objects.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
@@ -143,7 +143,20 @@ impl Entropy for SystemEntropy {
 #[derive(Debug, Clone, Copy)]
 pub struct Tcp;
 
-struct TcpSocket(TcpListener);
+/// How many connections may wait to be accepted; `net.core.somaxconn` can reduce it. With the usual 128, a pause of
+/// 40 ms at 3,333 connections per second makes further clients wait a second until they try again.
+const ACCEPT_QUEUE: u32 = 4_096;
+
+fn listen_on(address: SocketAddr) -> io::Result<TcpListener> {
+    let socket = if address.is_ipv4() {
+        TcpSocket::new_v4()?
+    } else {
+        TcpSocket::new_v6()?
+    };
+    socket.set_reuseaddr(true)?;
+    socket.bind(address)?;
+    socket.listen(ACCEPT_QUEUE)
+}
 
 impl Net for Tcp {
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>> {
@@ -155,20 +168,29 @@ impl Net for Tcp {
     }
 
     fn listen<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<Box<dyn Listener>>> {
-        Box::pin(async move { Ok(Box::new(TcpSocket(TcpListener::bind(address).await?)) as Box<dyn Listener>) })
+        Box::pin(async move {
+            let mut failure = io::Error::new(io::ErrorKind::InvalidInput, "the name has no address");
+            for address in lookup_host(address).await? {
+                match listen_on(address) {
+                    Ok(listener) => return Ok(Box::new(listener) as Box<dyn Listener>),
+                    Err(error) => failure = error,
+                }
+            }
+            Err(failure)
+        })
     }
 }
 
-impl Listener for TcpSocket {
+impl Listener for TcpListener {
     fn accept(&self) -> BoxFuture<'_, io::Result<(BoxStream, SocketAddr)>> {
         Box::pin(async move {
-            let (stream, from) = self.0.accept().await?;
+            let (stream, from) = Self::accept(self).await?;
             stream.set_nodelay(true)?;
             Ok((Box::new(stream) as BoxStream, from))
         })
     }
 
     fn local_addr(&self) -> io::Result<SocketAddr> {
-        self.0.local_addr()
+        Self::local_addr(self)
     }
 }

@@ -10,7 +10,7 @@ use tokio::time::{Instant, timeout};
 use usher_node::limits::ApiLimits;
 use usher_node::listener::ServeLimits;
 
-use crate::support::{Answer, Options, SOON, TestServer, until};
+use crate::support::{Answer, Options, SOON, TestServer};
 
 async fn connect(server: &TestServer) -> TcpStream {
     TcpStream::connect(server.server.api_address()).await.unwrap()
@@ -226,31 +226,6 @@ async fn a_head_that_is_too_large_is_rejected() {
     let _ = stream.write_all(head.as_bytes()).await;
     let answer = rest(&mut stream).await;
     assert!(answer.is_empty() || answer.starts_with("HTTP/1.1 431 "), "{answer}");
-}
-
-#[tokio::test]
-async fn the_connections_of_one_address_are_limited() {
-    let serve_limits = ServeLimits {
-        connections_per_source_max: 3,
-        ..ServeLimits::default()
-    };
-    let server = TestServer::with(Options {
-        serve_limits,
-        ..Options::default()
-    })
-    .await;
-    let held = [connect(&server).await, connect(&server).await, connect(&server).await];
-    let refused = until("a refused connection", async || {
-        let mut stream = connect(&server).await;
-        timeout(Duration::from_millis(200), rest(&mut stream)).await.ok()
-    })
-    .await;
-    assert_eq!(refused, "");
-    drop(held);
-    until("a free place", async || {
-        server.request("GET", "/cluster").send().await.ok()
-    })
-    .await;
 }
 
 #[tokio::test]

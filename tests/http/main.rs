@@ -16,6 +16,7 @@ mod catalogue;
 mod certificate;
 mod clock;
 mod cluster;
+mod connections;
 mod console;
 mod counts;
 mod customer_providers;

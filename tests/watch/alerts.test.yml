@@ -208,13 +208,25 @@ tests:
     interval: 1m
     input_series:
       - {series: 'usher_connections_open{job="bad"}', values: 81x9}
-      - {series: 'usher_connections_open{job="good"}', values: 79x9}
+      - {series: 'usher_connections_open{job="good"}', values: 100x9}
+      - {series: 'usher_connections_idle{job="bad"}', values: 0x9}
+      - {series: 'usher_connections_idle{job="good"}', values: 21x9}
       - {series: 'usher_connections_max{job="bad"}', values: 100x9}
       - {series: 'usher_connections_max{job="good"}', values: 100x9}
     promql_expr_test:
       - expr: *firing
         eval_time: 9m
         exp_samples: [{labels: '{alertname="UsherConnectionsNearLimit",job="bad"}', value: 1}]
+
+  - name: refused connections
+    interval: 1m
+    input_series:
+      - {series: 'usher_connections_refused_total{job="bad",reason="full_for_source"}', values: 0x4 1x4}
+      - {series: 'usher_connections_refused_total{job="good",reason="handshake_failed"}', values: 0+9x9}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: [{labels: '{alertname="UsherConnectionsRefused",job="bad"}', value: 1}]
 
   - name: a disk fills up
     interval: 1m

@@ -62,6 +62,9 @@ pub(crate) struct About {
     /// When the operator's own certificate for its API expires.
     #[serde(deserialize_with = "if_sent")]
     pub(super) api_certified_until: Option<At>,
+    /// Why it has recently refused a connection.
+    #[serde(deserialize_with = "if_sent")]
+    pub(super) refused_connection: Option<String>,
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "serde calls it")]
@@ -116,6 +119,7 @@ pub(crate) fn publish(config: &ApiConfig) {
             ),
             certified_from: Some(signer.certified_from()),
             api_certified_until: api_tls.as_ref().and_then(|tls| tls.own_until()),
+            refused_connection: metrics.connections().warning(),
         };
         about.to_bytes()
     });
@@ -142,6 +146,7 @@ pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl F
             acme: None,
             certified_from: None,
             api_certified_until: None,
+            refused_connection: None,
         };
         about.to_bytes()
     });

@@ -1,4 +1,4 @@
-//! Notices about the memory, the disk, the erasures and the failing workers of all nodes.
+//! Notices about the memory, the disk, the connections, the erasures and the failing workers of all nodes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,8 +21,8 @@ const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
 /// What the nodes report about themselves.
 #[derive(Default)]
 pub(crate) struct OfNodes {
-    /// One for each node with little memory or disk space, a closed public port or an unfinished erasure, and for each worker
-    /// that has panicked recently.
+    /// One for each node with little memory or disk space, refused connections, a closed public port or an unfinished
+    /// erasure, and for each worker that has panicked recently.
     pub(super) notices: Vec<String>,
     /// Each as `NODE:PATH`.
     pub(super) private_keys: Vec<String>,
@@ -82,6 +82,7 @@ async fn of_node(cluster: &Cluster, node: NodeId, own: &Certificates) -> Option<
     };
     let memory = about.memory.and_then(MemoryUse::warning);
     let short = memory.into_iter().chain(facts.disk_free_bytes.and_then(disk::warning));
+    let short = short.chain(about.refused_connection);
     let erasing =
         "is still removing erased personal data from its files. Its answers and backups already leave it out.";
     let short = short.chain((about.is_erasing == Some(true)).then(|| erasing.to_owned()));

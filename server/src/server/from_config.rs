@@ -124,7 +124,7 @@ fn backup_settings(backup: &Backup) -> Option<BackupSettings> {
     })
 }
 
-/// The configured limits, reduced to what this process's file descriptors allow.
+/// The configured limits, reduced to what this process's memory and file descriptors allow.
 fn serve_limits(config: &Config) -> ServeLimits {
     let wanted = ServeLimits {
         connections_max: size(config.limits.connections_max.get()),
@@ -133,8 +133,9 @@ fn serve_limits(config: &Config) -> ServeLimits {
         ..ServeLimits::default()
     };
     let descriptors = descriptors::raise();
-    let limits = wanted.within(descriptors);
-    if limits != wanted {
+    let fitting = memory_bytes(config).map_or(wanted, |bytes| wanted.within_memory(bytes));
+    let limits = fitting.within_descriptors(descriptors);
+    if limits != fitting {
         tracing::warn!(
             "this process can open {descriptors} files and connections, too few for {} connections \
              (limits.connections_max): the API accepts {}, {} of them from one address. Allow it more (`ulimit -n`, or \
@@ -142,6 +143,13 @@ fn serve_limits(config: &Config) -> ServeLimits {
             wanted.connections_max,
             limits.connections_max,
             limits.connections_per_source_max,
+        );
+    } else if limits != wanted && wanted.connections_max != ServeLimits::default().connections_max {
+        tracing::warn!(
+            "this node has too little memory for {} connections (limits.connections_max): the API accepts {}. Give it \
+             more memory, or set limits.connections_max lower",
+            wanted.connections_max,
+            limits.connections_max,
         );
     }
     limits

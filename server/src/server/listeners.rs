@@ -29,7 +29,9 @@ impl Parts<'_> {
         subjects: &Subjects,
     ) -> Listeners {
         let api = serve(
-            Ports::one(listener, transport).with_public(self.public.as_ref(), Some(&self.keys.secrets.lookup)),
+            Ports::one(listener, transport)
+                .behind(&self.config.proxies)
+                .with_public(self.public.as_ref(), Some(&self.keys.secrets.lookup)),
             subjects.seats_before(subjects.router()),
             self.config.serve_limits,
             Arc::clone(&self.metrics),

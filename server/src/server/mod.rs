@@ -249,6 +249,6 @@ fn metrics(config: &ServerConfig) -> Arc<Metrics> {
     let metrics = Metrics::new();
     let room = config.api_limits.customers.sessions_stored_max;
     metrics.set_customer_limits(&Limit::ALL.map(Limit::name), room);
-    metrics.set_connections_max(config.serve_limits.connections_max);
+    metrics.connections().set_max(config.serve_limits.connections_max);
     metrics
 }

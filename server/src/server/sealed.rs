@@ -85,7 +85,9 @@ async fn refuse_calls(
     let routes = usher_api::http::sealed::router(&*seams.entropy, config.api_limits);
     let transport = transport(&config.api_transport, file)?;
     let api = serve(
-        Ports::one(listener, transport).with_public(config.public_certificates(cluster, seams).as_ref(), None),
+        Ports::one(listener, transport)
+            .behind(&config.proxies)
+            .with_public(config.public_certificates(cluster, seams).as_ref(), None),
         routes,
         limits,
         Metrics::new(),

@@ -48,7 +48,7 @@ pub(super) fn limits(machine: &Machine) -> Finding {
         ..ServeLimits::default()
     };
     let detail = format!("{who} may open {allowed} files");
-    if wanted.within(allowed) == wanted {
+    if wanted.within_descriptors(allowed) == wanted {
         return Finding::ok(detail);
     }
     Finding::warn(

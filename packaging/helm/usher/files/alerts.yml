@@ -154,12 +154,20 @@ groups:
           runbook: docs/operate/runbook.md#calls-fail-or-are-slow
 
       - alert: UsherConnectionsNearLimit
-        expr: usher_connections_open / usher_connections_max > 0.8
+        expr: (usher_connections_open - usher_connections_idle) / usher_connections_max > 0.8
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} uses more than 80 % of its connections."
+          runbook: docs/operate/runbook.md#calls-fail-or-are-slow
+
+      - alert: UsherConnectionsRefused
+        expr: sum without (reason) (increase(usher_connections_refused_total{reason=~"full.*"}[10m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has refused connections, because none of its open ones was idle."
           runbook: docs/operate/runbook.md#calls-fail-or-are-slow
 
       - alert: UsherDiskFilling

@@ -1,19 +1,27 @@
 //! The places for long polls. They may use half of a node's connections, and half of those of one address.
 
+use std::collections::BTreeMap;
 use std::net::IpAddr;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use crate::listener::ServeLimits;
-use crate::listener::connection_limits::{Place, Places};
+use crate::listener::{ServeLimits, source_of};
 
-/// The long polls that a node holds.
+/// The long polls that a node holds. Clones share them.
+#[derive(Debug, Clone)]
+pub struct LongPolls(Arc<Mutex<Held>>);
+
 #[derive(Debug)]
-pub struct LongPolls(Arc<Places>);
+struct Held {
+    free: usize,
+    per_source_max: usize,
+    by_source: BTreeMap<IpAddr, usize>,
+}
 
 /// The place of a long poll. Dropping it frees the place.
 #[derive(Debug)]
 pub struct LongPoll {
-    _place: Place,
+    of: LongPolls,
+    source: IpAddr,
 }
 
 impl Default for LongPolls {
@@ -24,14 +32,35 @@ impl Default for LongPolls {
 
 impl LongPolls {
     pub fn new(limits: &ServeLimits) -> Self {
-        Self(Places::new(
-            limits.connections_max / 2,
-            limits.connections_per_source_max / 2,
-        ))
+        Self(Arc::new(Mutex::new(Held {
+            free: limits.connections_max / 2,
+            per_source_max: limits.connections_per_source_max / 2,
+            by_source: BTreeMap::new(),
+        })))
     }
 
     /// Takes a place; `None` if the client must poll instead.
     pub fn open(&self, address: IpAddr) -> Option<LongPoll> {
-        self.0.take(address).ok().map(|place| LongPoll { _place: place })
+        let (source, mut held) = (source_of(address), self.held());
+        let own = held.by_source.get(&source).copied().unwrap_or(0);
+        held.free = held.free.checked_sub(1).filter(|_| own < held.per_source_max)?;
+        held.by_source.insert(source, own + 1);
+        let of = self.clone();
+        Some(LongPoll { of, source })
+    }
+
+    fn held(&self) -> MutexGuard<'_, Held> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Drop for LongPoll {
+    fn drop(&mut self) {
+        let mut held = self.of.held();
+        held.free += 1;
+        match held.by_source.get_mut(&self.source) {
+            Some(own) if *own > 1 => *own -= 1,
+            _ => drop(held.by_source.remove(&self.source)),
+        }
     }
 }

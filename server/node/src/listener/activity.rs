@@ -1,7 +1,8 @@
-//! The activity of a connection and its timeouts, so that idle clients cannot occupy connections.
+//! The activity of a connection: when it is idle, so that a new connection may take its place, and when it times out.
 
+use std::future::poll_fn;
 use std::io;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll};
 use std::time::Duration;
@@ -10,7 +11,13 @@ use axum::body::{Body, Bytes};
 use axum::http::{Request, Version};
 use raft::seams::BoxStream;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
+
+/// A connection counts as idle if the server has waited this long for its client.
+const CLIENT_WAIT_MAX: Duration = Duration::from_secs(2);
+
+/// How often a connection is checked while it answers a request.
+const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(5);
 
 /// A connection's state, shared by its stream and its requests.
 #[derive(Debug)]
@@ -24,27 +31,34 @@ pub(crate) struct Activity {
 struct State {
     /// The number of requests that are being answered.
     requests: usize,
+    /// How many of these requests still lack a part of their body.
+    incomplete: usize,
     /// The number of response bodies that are being sent.
     bodies: usize,
     /// When the client last took bytes.
     sent_at: Instant,
-    /// The start of the current idle time.
-    idle_since: Instant,
+    /// Whether the server has bytes that the client does not take.
+    is_blocked: bool,
+    /// When a request last began, or its answer made progress.
+    active_at: Instant,
     /// When the first bytes of an incomplete request arrived.
     head_since: Option<Instant>,
-    /// Whether it is HTTP/2, where bytes between requests do not begin a new request.
-    multiplexed: bool,
+    /// The protocol, from the first request on. With HTTP/2, bytes between requests do not begin a new request.
+    version: Option<Version>,
 }
 
 impl Activity {
     pub(crate) fn new(head_within: Duration, idle_max: Duration) -> Arc<Self> {
+        let now = Instant::now();
         let state = State {
             requests: 0,
+            incomplete: 0,
             bodies: 0,
-            sent_at: Instant::now(),
-            idle_since: Instant::now(),
+            sent_at: now,
+            is_blocked: false,
+            active_at: now,
             head_since: None,
-            multiplexed: false,
+            version: None,
         };
         Arc::new(Self {
             head_within,
@@ -53,15 +67,57 @@ impl Activity {
         })
     }
 
+    /// Waits until the connection has timed out, and meanwhile tells `set_idle` since when it is idle. Poll it after the
+    /// connection. The timer is reset only if it has fired or would fire too late, so busy connections do not touch it.
+    pub(crate) async fn timed_out(&self, mut set_idle: impl FnMut(Option<Instant>)) {
+        let mut timer = pin!(sleep(CLIENT_WAIT_MAX));
+        poll_fn(|cx| {
+            loop {
+                let (deadline, idle_from, now) = (self.deadline(), self.idle_from(), Instant::now());
+                set_idle(idle_from.filter(|from| *from <= now));
+                if deadline.is_some_and(|deadline| deadline <= now) {
+                    return Poll::Ready(());
+                }
+                let next = [deadline, idle_from].into_iter().flatten().filter(|at| *at > now).min();
+                let next = next.unwrap_or(now + LOOK_AGAIN_AFTER);
+                if timer.is_elapsed() || next < timer.deadline() {
+                    timer.as_mut().reset(next);
+                }
+                if timer.as_mut().poll(cx).is_pending() {
+                    return Poll::Pending;
+                }
+            }
+        })
+        .await;
+    }
+
     /// When the connection times out; `None` while a request is being answered. A body may take any time, as long as the
     /// client takes its bytes.
-    pub(crate) fn deadline(&self) -> Option<Instant> {
+    fn deadline(&self) -> Option<Instant> {
         let state = self.state();
         match (state.requests, state.bodies, state.head_since) {
             (0, 0, Some(head_since)) => Some(head_since + self.head_within),
-            (0, 0, None) => Some(state.idle_since + self.idle_max),
+            (0, 0, None) => Some(state.active_at + self.idle_max),
             (0, _, _) => Some(state.sent_at + self.idle_max),
             _ => None,
+        }
+    }
+
+    /// From when the connection counts as idle; `None` while the client waits for the server.
+    fn idle_from(&self) -> Option<Instant> {
+        let state = self.state();
+        let is_between_requests = state.requests == 0 && state.head_since.is_none();
+        if state.is_blocked {
+            Some(state.sent_at + CLIENT_WAIT_MAX)
+        } else if state.requests > state.incomplete {
+            None
+        } else if state.bodies > 0 {
+            // A stream sends a keep-alive more often. An HTTP/2 client can stop a body without blocking the socket.
+            Some(state.active_at + self.head_within)
+        } else if is_between_requests && state.version.is_some_and(|version| version < Version::HTTP_2) {
+            Some(state.active_at)
+        } else {
+            Some(state.active_at + CLIENT_WAIT_MAX)
         }
     }
 
@@ -70,8 +126,15 @@ impl Activity {
         let mut state = self.state();
         state.requests += 1;
         state.head_since = None;
-        state.multiplexed = request.version() == Version::HTTP_2;
+        state.active_at = Instant::now();
+        state.version = Some(request.version());
         Answering(Arc::clone(self))
+    }
+
+    /// Marks a request as incomplete until the result is dropped.
+    pub(crate) fn receiving(self: &Arc<Self>) -> Receiving {
+        self.state().incomplete += 1;
+        Receiving(Arc::clone(self))
     }
 
     /// The bytes since the last answer were the rest of its request, and began no new one.
@@ -81,8 +144,8 @@ impl Activity {
 
     fn bytes_came(&self) {
         let mut state = self.state();
-        if (state.requests, state.bodies) == (0, 0) && !state.multiplexed && state.head_since.is_none() {
-            state.head_since = Some(Instant::now());
+        if (state.requests, state.bodies) == (0, 0) && state.version != Some(Version::HTTP_2) {
+            state.head_since.get_or_insert_with(Instant::now);
         }
     }
 
@@ -92,6 +155,16 @@ impl Activity {
 
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// A request whose body has not arrived completely.
+#[derive(Debug)]
+pub(crate) struct Receiving(Arc<Activity>);
+
+impl Drop for Receiving {
+    fn drop(&mut self) {
+        self.0.state().incomplete -= 1;
     }
 }
 
@@ -124,7 +197,7 @@ impl Drop for Sending {
     fn drop(&mut self) {
         let mut state = self.activity.state();
         state.bodies -= 1;
-        state.idle_since = Instant::now();
+        state.active_at = Instant::now();
     }
 }
 
@@ -136,7 +209,11 @@ impl http_body::Body for Sending {
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
     ) -> Poll<Option<Result<http_body::Frame<Bytes>, axum::Error>>> {
-        Pin::new(&mut self.body).poll_frame(cx)
+        let frame = Pin::new(&mut self.body).poll_frame(cx);
+        if frame.is_ready() {
+            self.activity.state().active_at = Instant::now();
+        }
+        frame
     }
 
     fn is_end_stream(&self) -> bool {
@@ -152,18 +229,24 @@ impl Drop for Answering {
     fn drop(&mut self) {
         let mut state = self.0.state();
         state.requests -= 1;
-        state.idle_since = Instant::now();
+        state.active_at = Instant::now();
     }
 }
 
 /// A stream that reports received and sent bytes.
 pub(crate) struct Watched {
-    pub(crate) stream: BoxStream,
-    pub(crate) activity: Arc<Activity>,
+    stream: BoxStream,
+    activity: Arc<Activity>,
 }
 
 impl Watched {
+    pub(crate) fn new(stream: BoxStream, activity: &Arc<Activity>) -> Self {
+        let activity = Arc::clone(activity);
+        Self { stream, activity }
+    }
+
     fn noted(&self, written: Poll<io::Result<usize>>) -> Poll<io::Result<usize>> {
+        self.activity.state().is_blocked = written.is_pending();
         if matches!(written, Poll::Ready(Ok(1..))) {
             self.activity.bytes_went();
         }
@@ -202,7 +285,9 @@ impl AsyncWrite for Watched {
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.stream).poll_flush(cx)
+        let flushed = Pin::new(&mut self.stream).poll_flush(cx);
+        self.activity.state().is_blocked = flushed.is_pending();
+        flushed
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -212,6 +297,9 @@ impl AsyncWrite for Watched {
 
 #[cfg(test)]
 mod tests {
+    use futures::FutureExt;
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+
     use super::*;
 
     const HEAD_WITHIN: Duration = Duration::from_secs(10);
@@ -254,6 +342,45 @@ mod tests {
         assert_eq!(activity.deadline(), Some(stalled_since + IDLE_MAX));
         drop(stream);
         assert_eq!(activity.deadline(), Some(Instant::now() + IDLE_MAX));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_connection_is_idle_between_requests_and_when_its_client_takes_two_seconds() {
+        let (activity, now) = (Activity::new(HEAD_WITHIN, IDLE_MAX), Instant::now());
+        let soon = Some(now + CLIENT_WAIT_MAX);
+        assert_eq!(activity.idle_from(), soon, "silent, or in its handshake");
+        activity.bytes_came();
+        assert_eq!(activity.idle_from(), soon, "a part of the head");
+        let (answering, receiving) = (activity.request(&Request::new(())), activity.receiving());
+        assert_eq!(activity.idle_from(), soon, "a part of the body");
+        drop(receiving);
+        assert_eq!(activity.idle_from(), None);
+        let sending = answering.sending(Body::from("data"));
+        assert_eq!(activity.idle_from(), Some(now + HEAD_WITHIN));
+        drop(sending);
+        assert_eq!(activity.idle_from(), Some(now));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn an_answer_that_nobody_reads_is_idle_after_two_seconds() {
+        let (activity, (stream, mut client)) = (Activity::new(HEAD_WITHIN, IDLE_MAX), tokio::io::duplex(4));
+        drop(activity.request(&Request::new(())));
+        let mut watched = Watched::new(Box::new(stream), &activity);
+        let mut writing = pin!(watched.write_all(b"12345678"));
+        assert!(writing.as_mut().now_or_never().is_none());
+        assert_eq!(activity.idle_from(), Some(Instant::now() + CLIENT_WAIT_MAX));
+        client.read_exact(&mut [0; 4]).await.unwrap();
+        writing.await.unwrap();
+        assert_eq!(activity.idle_from(), Some(Instant::now()));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_connection_is_reported_as_idle_until_it_times_out() {
+        let (activity, start, mut reports) = (Activity::new(HEAD_WITHIN, IDLE_MAX), Instant::now(), Vec::new());
+        (activity.timed_out(|since| reports.push((start.elapsed().as_secs(), since.is_some())))).await;
+        reports.dedup();
+        assert_eq!(reports.first(), Some(&(0, false)));
+        assert!(reports.ends_with(&[(2, true), (75, true)]), "{reports:?}");
     }
 
     #[tokio::test(start_paused = true)]

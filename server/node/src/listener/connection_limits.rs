@@ -1,8 +1,18 @@
-//! Limits on the number of connections, in total and per client address.
+//! Limits on the number of connections, in total and for each address. At a limit, a new connection takes the place of
+//! an idle one, and is refused only if none is idle.
 
-use std::collections::BTreeMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv6Addr};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use tokio::sync::oneshot;
+use tokio::time::Instant;
+
+use super::ServeLimits;
+use crate::metrics::connections::ConnectionMetrics;
+use crate::metrics::encode::count;
+use crate::networks::Networks;
 
 /// The address under which connections are counted: an IPv4 address, or the /64 network of an IPv6 address, because one
 /// host can use all of it.
@@ -27,110 +37,279 @@ pub fn network_of(address: IpAddr) -> Option<IpAddr> {
 
 /// Why a connection is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum NoPlace {
+pub(super) enum NoPlace {
     /// The total limit is reached.
     Full,
     /// The limit for this address is reached.
     FullForSource,
 }
 
-impl NoPlace {
-    /// The reason's name in metrics.
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self::Full => "full",
-            Self::FullForSource => "full_for_source",
-        }
-    }
+/// The open connections of a server.
+pub(super) struct Connections {
+    limits: ServeLimits,
+    proxies: Networks,
+    table: Mutex<Table>,
 }
 
-/// Counts the open connections.
-#[derive(Debug)]
-pub(crate) struct Places {
-    max: usize,
-    per_source_max: usize,
-    taken: Mutex<Taken>,
+/// A connection that was let in.
+pub(super) struct Admitted {
+    pub(super) place: Place,
+    /// Completes when another connection has taken the place. This one must then be dropped.
+    pub(super) evicted: oneshot::Receiver<()>,
+    /// Whether it has taken the place of another connection.
+    pub(super) has_evicted: bool,
 }
 
-#[derive(Debug, Default)]
-struct Taken {
-    all: usize,
-    by_source: BTreeMap<IpAddr, usize>,
+/// The place of a connection. Dropping it frees the place.
+pub(super) struct Place {
+    connections: Arc<Connections>,
+    source: Source,
+    number: u64,
+    idle_since: Option<Instant>,
 }
 
-/// The slot of a connection. Dropping it frees the slot.
-#[derive(Debug)]
-pub(crate) struct Place {
-    places: Arc<Places>,
-    source: IpAddr,
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Source {
+    address: IpAddr,
+    is_proxy: bool,
 }
 
-impl Places {
-    pub(crate) fn new(max: usize, per_source_max: usize) -> Arc<Self> {
+struct Table {
+    open: usize,
+    next_number: u64,
+    by_source: BTreeMap<Source, OfSource>,
+    /// The sources that have an idle connection. The first one loses a connection when the total limit is reached.
+    ranking: BTreeSet<Rank>,
+    metrics: ConnectionMetrics,
+}
+
+/// Proxies come last, because each carries the calls of many clients.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    is_proxy: bool,
+    open: Reverse<usize>,
+    idle_since: Instant,
+    source: Source,
+}
+
+/// The connections of one source, by their numbers.
+#[derive(Default)]
+struct OfSource {
+    /// Dropping a sender ends its connection.
+    open: BTreeMap<u64, oneshot::Sender<()>>,
+    idle: BTreeSet<(Instant, u64)>,
+}
+
+impl Connections {
+    pub(super) fn new(limits: ServeLimits, proxies: Networks, metrics: &ConnectionMetrics) -> Arc<Self> {
+        let table = Table {
+            open: 0,
+            next_number: 0,
+            by_source: BTreeMap::new(),
+            ranking: BTreeSet::new(),
+            metrics: metrics.clone(),
+        };
         Arc::new(Self {
-            max,
-            per_source_max,
-            taken: Mutex::default(),
+            limits,
+            proxies,
+            table: Mutex::new(table),
         })
     }
 
-    /// Takes a slot for a connection from `address`.
-    pub(crate) fn take(self: &Arc<Self>, address: IpAddr) -> Result<Place, NoPlace> {
-        let source = source_of(address);
-        let mut taken = self.taken();
-        if taken.all >= self.max {
-            return Err(NoPlace::Full);
+    /// Finds a place for a connection from `address`.
+    pub(super) fn admit(self: &Arc<Self>, address: IpAddr) -> Result<Admitted, NoPlace> {
+        let source = Source {
+            address: source_of(address),
+            is_proxy: self.proxies.contains(address),
+        };
+        let mut table = self.table();
+        let own = table.by_source.get(&source);
+        let loser = if let Some(own) = own.filter(|own| own.open.len() >= self.limits.connections_per_source_max) {
+            Some(own.rank(source).ok_or(NoPlace::FullForSource)?.source)
+        } else if table.open >= self.limits.connections_max {
+            Some(table.ranking.first().ok_or(NoPlace::Full)?.source)
+        } else {
+            None
+        };
+        if let Some(loser) = loser {
+            table.change(loser, OfSource::close_longest_idle);
+            table.metrics.evicted.inc();
         }
-        let of_source = taken.by_source.entry(source).or_default();
-        if *of_source >= self.per_source_max {
-            return Err(NoPlace::FullForSource);
+        let (number, (sender, evicted)) = (table.next_number, oneshot::channel());
+        table.next_number += 1;
+        table.change(source, |own| drop(own.open.insert(number, sender)));
+        let place = Place {
+            connections: Arc::clone(self),
+            source,
+            number,
+            idle_since: None,
+        };
+        Ok(Admitted {
+            place,
+            evicted,
+            has_evicted: loser.is_some(),
+        })
+    }
+
+    fn table(&self) -> MutexGuard<'_, Table> {
+        self.table.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Table {
+    /// Changes the connections of a source, and then everything that is derived from them.
+    fn change(&mut self, source: Source, change: impl FnOnce(&mut OfSource)) {
+        let own = self.by_source.entry(source).or_default();
+        let (open, idle) = (own.open.len(), own.idle.len());
+        if let Some(rank) = own.rank(source) {
+            self.ranking.remove(&rank);
         }
-        *of_source += 1;
-        taken.all += 1;
-        Ok(Place {
-            places: Arc::clone(self),
+        change(own);
+        self.ranking.extend(own.rank(source));
+        self.open = self.open + own.open.len() - open;
+        self.metrics.open.inc_by(count(own.open.len()) - count(open));
+        self.metrics.idle.inc_by(count(own.idle.len()) - count(idle));
+        if own.open.is_empty() {
+            self.by_source.remove(&source);
+        }
+    }
+}
+
+impl OfSource {
+    /// `None` without an idle connection.
+    fn rank(&self, source: Source) -> Option<Rank> {
+        Some(Rank {
+            is_proxy: source.is_proxy,
+            open: Reverse(self.open.len()),
+            idle_since: self.idle.first()?.0,
             source,
         })
     }
 
-    fn taken(&self) -> MutexGuard<'_, Taken> {
-        self.taken.lock().unwrap_or_else(PoisonError::into_inner)
+    fn close_longest_idle(&mut self) {
+        if let Some((_, number)) = self.idle.pop_first() {
+            self.open.remove(&number);
+        }
+    }
+}
+
+impl Place {
+    /// Says since when the connection is idle; `None` while it is in use.
+    pub(super) fn set_idle(&mut self, since: Option<Instant>) {
+        let (before, number) = (std::mem::replace(&mut self.idle_since, since), self.number);
+        if before != since {
+            self.connections.table().change(self.source, |own| {
+                if let Some(before) = before {
+                    own.idle.remove(&(before, number));
+                }
+                if let Some(since) = since.filter(|_| own.open.contains_key(&number)) {
+                    own.idle.insert((since, number));
+                }
+            });
+        }
     }
 }
 
 impl Drop for Place {
     fn drop(&mut self) {
-        let mut taken = self.places.taken();
-        taken.all -= 1;
-        if let Some(of_source) = taken.by_source.get_mut(&self.source) {
-            *of_source -= 1;
-            if *of_source == 0 {
-                taken.by_source.remove(&self.source);
+        self.connections.table().change(self.source, |own| {
+            own.open.remove(&self.number);
+            if let Some(since) = self.idle_since {
+                own.idle.remove(&(since, self.number));
             }
-        }
+        });
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
+    use proptest::prelude::*;
+    use tokio::sync::oneshot::error::TryRecvError;
+
     use super::*;
+
+    const MAX: usize = 6;
+    const PER_SOURCE_MAX: usize = 3;
+    const PROXY: u8 = 0;
 
     fn address(text: &str) -> IpAddr {
         text.parse().unwrap()
     }
 
-    #[test]
-    fn one_address_cannot_take_all_connections() {
-        let places = Places::new(3, 2);
-        let held = [
-            places.take(address("10.0.0.1")).unwrap(),
-            places.take(address("10.0.0.1")).unwrap(),
-        ];
-        assert_eq!(places.take(address("10.0.0.1")).unwrap_err(), NoPlace::FullForSource);
-        let other = places.take(address("10.0.0.2")).unwrap();
-        assert_eq!(places.take(address("10.0.0.3")).unwrap_err(), NoPlace::Full);
-        drop((held, other));
-        assert!(places.taken().by_source.is_empty() && places.taken().all == 0);
+    #[derive(Debug, Clone)]
+    enum Step {
+        Open { from: u8 },
+        Idle(usize),
+        Busy(usize),
+        Close(usize),
+    }
+
+    fn step() -> impl Strategy<Value = Step> {
+        prop_oneof![
+            4 => (0..4_u8).prop_map(|from| Step::Open { from }),
+            3 => (0..MAX).prop_map(Step::Idle),
+            1 => (0..MAX).prop_map(Step::Busy),
+            1 => (0..MAX).prop_map(Step::Close),
+        ]
+    }
+
+    /// The rule, found by a search: which of the open connections a new one from this address replaces.
+    fn replaced(open: &[(u8, Admitted)], from: u8) -> Result<Option<usize>, NoPlace> {
+        let of = |source: u8| open.iter().filter(|(other, _)| *other == source).count();
+        let idle = (open.iter().enumerate()).filter_map(|(at, (source, it))| Some((at, *source, it.place.idle_since?)));
+        if of(from) >= PER_SOURCE_MAX {
+            let own = idle.filter(|(_, source, _)| *source == from);
+            let longest = own.min_by_key(|(.., since)| *since);
+            return longest.map(|(at, ..)| Some(at)).ok_or(NoPlace::FullForSource);
+        }
+        if open.len() < MAX {
+            return Ok(None);
+        }
+        let first = idle.min_by_key(|(_, source, since)| (*source == PROXY, Reverse(of(*source)), *since));
+        first.map(|(at, ..)| Some(at)).ok_or(NoPlace::Full)
+    }
+
+    proptest! {
+        #[test]
+        fn a_new_connection_replaces_the_longest_idle_one_of_the_largest_source(
+            steps in prop::collection::vec(step(), 0..80),
+        ) {
+            let limits = ServeLimits {
+                connections_max: MAX,
+                connections_per_source_max: PER_SOURCE_MAX,
+                ..ServeLimits::default()
+            };
+            let metrics = ConnectionMetrics::default();
+            let connections = Connections::new(limits, "10.0.0.0".parse().unwrap(), &metrics);
+            let (mut open, mut now) = (Vec::<(u8, Admitted)>::new(), Instant::now());
+            for step in steps {
+                now += Duration::from_secs(1);
+                match step {
+                    Step::Open { from } => {
+                        let (expected, admitted) = (replaced(&open, from), connections.admit([10, 0, 0, from].into()));
+                        let is_evicted = |(_, it): &mut (u8, Admitted)| it.evicted.try_recv() == Err(TryRecvError::Closed);
+                        let evicted = open.iter_mut().position(is_evicted);
+                        prop_assert_eq!(admitted.as_ref().map(|_| evicted).map_err(|why| *why), expected);
+                        if let Some(at) = evicted {
+                            // Its task may run once more before it ends.
+                            open.remove(at).1.place.set_idle(Some(now));
+                        }
+                        open.extend(admitted.map(|admitted| (from, admitted)));
+                    }
+                    Step::Idle(at) if at < open.len() => open[at].1.place.set_idle(Some(now)),
+                    Step::Busy(at) if at < open.len() => open[at].1.place.set_idle(None),
+                    Step::Close(at) if at < open.len() => drop(open.remove(at)),
+                    _ => {}
+                }
+                let idle = open.iter().filter(|(_, it)| it.place.idle_since.is_some()).count();
+                prop_assert_eq!((metrics.open.get(), metrics.idle.get()), (count(open.len()), count(idle)));
+            }
+            drop(open);
+            let table = connections.table();
+            prop_assert!(table.open == 0 && table.by_source.is_empty() && table.ranking.is_empty());
+        }
     }
 
     #[test]

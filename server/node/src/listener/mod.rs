@@ -3,17 +3,17 @@
 //! It uses the [`Listener`] of the seams, so that the simulation runs the same code.
 
 mod activity;
-pub(crate) mod connection_limits;
+mod connection_limits;
 pub mod descriptors;
+mod limits;
 mod proxies;
 mod unread;
 
 use std::convert::Infallible;
-use std::future::{Future, poll_fn};
+use std::future::Future;
 use std::net::SocketAddr;
-use std::pin::{Pin, pin};
+use std::pin::pin;
 use std::sync::Arc;
-use std::task::Poll;
 use std::time::Duration;
 
 use axum::Router;
@@ -26,19 +26,21 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
 use raft::seams::{BoxFuture, BoxStream, Listener};
 use tokio::sync::watch;
-use tokio::task::JoinSet;
-use tokio::time::{Instant, Sleep, sleep, timeout};
+use tokio::task::{JoinSet, yield_now};
+use tokio::time::{sleep, timeout};
 use tower::ServiceExt;
 
 use crate::acme::{PublicCertificates, PublicTls};
 use crate::keyed_hash::LookupKey;
 use crate::metrics::Metrics;
+use crate::networks::Networks;
 use crate::tls::ApiTls;
 use activity::{Activity, Watched};
-use connection_limits::{Place, Places};
-use unread::discarded_if_unread;
+use connection_limits::{Admitted, Connections, NoPlace, Place};
+use unread::watched_body;
 
 pub use connection_limits::{network_of, source_of};
+pub use limits::{LimitedBy, ServeLimits};
 pub use proxies::TrustedProxies;
 
 /// How long to wait after `accept` failed, for example because no file descriptor was free.
@@ -46,9 +48,6 @@ const ACCEPT_AGAIN_AFTER: Duration = Duration::from_millis(100);
 
 /// How long a connection may take to close after it was told to.
 const END_WITHIN: Duration = Duration::from_secs(5);
-
-/// How often the timeout of a connection is checked while it answers a request.
-const LOOK_AGAIN_AFTER: Duration = Duration::from_secs(5);
 
 /// The client's address. Every request has it as an extension. Behind a trusted proxy, the API replaces the proxy's
 /// address with the client's.
@@ -70,21 +69,36 @@ pub enum Transport {
 }
 
 /// The listeners of one server, which share its limits.
-pub struct Ports(Vec<(Box<dyn Listener>, Transport)>);
+pub struct Ports {
+    listeners: Vec<(Box<dyn Listener>, Transport)>,
+    proxies: Networks,
+}
 
 impl Ports {
     pub fn one(listener: Box<dyn Listener>, transport: Transport) -> Self {
-        Self(vec![(listener, transport)])
+        Self {
+            listeners: vec![(listener, transport)],
+            proxies: Networks::default(),
+        }
+    }
+
+    /// Names the proxies, whose idle connections are closed last.
+    #[must_use]
+    pub fn behind(self, proxies: &TrustedProxies) -> Self {
+        Self {
+            proxies: proxies.networks.clone(),
+            ..self
+        }
     }
 
     /// Adds the public port, or lets the only one show the public certificates. A sealed node has no `lookup`.
     #[must_use]
     pub fn with_public(mut self, public: Option<&PublicCertificates>, lookup: Option<&LookupKey>) -> Self {
-        if let (Some(public), Transport::Tls(own)) = (public, &self.0[0].1) {
+        if let (Some(public), Transport::Tls(own)) = (public, &self.listeners[0].1) {
             let transport = Transport::Public(PublicTls::new(public, own, lookup));
             match public.port() {
-                Some(listener) => self.0.push((listener, transport)),
-                None => self.0[0].1 = transport,
+                Some(listener) => self.listeners.push((listener, transport)),
+                None => self.listeners[0].1 = transport,
             }
         }
         self
@@ -92,48 +106,12 @@ impl Ports {
 
     /// The connections of all, in turns.
     fn connections(&self) -> impl Stream<Item = (BoxStream, SocketAddr, &Transport)> + Send {
-        stream::select_all(self.0.iter().map(|port| {
+        stream::select_all(self.listeners.iter().map(|port| {
             Box::pin(stream::unfold(port, |port| async move {
                 let (stream, from) = accept(&*port.0).await;
                 Some(((stream, from, &port.1), port))
             }))
         }))
-    }
-}
-
-/// Limits on the resources of connections.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ServeLimits {
-    /// The maximum duration of a TLS handshake.
-    pub handshake_within: Duration,
-    /// The maximum time to receive a request's headers, from the first byte.
-    pub head_within: Duration,
-    /// The maximum idle time of a connection.
-    pub idle_max: Duration,
-    /// How long requests may continue during shutdown.
-    pub drain_within: Duration,
-    /// The maximum number of connections.
-    pub connections_max: usize,
-    /// The maximum number of connections from one address.
-    pub connections_per_source_max: usize,
-    /// The maximum number of concurrent requests on one HTTP/2 connection.
-    pub streams_max: u32,
-    /// The maximum size of a request's headers in bytes.
-    pub head_bytes_max: u32,
-}
-
-impl Default for ServeLimits {
-    fn default() -> Self {
-        Self {
-            handshake_within: Duration::from_secs(10),
-            head_within: Duration::from_secs(10),
-            idle_max: Duration::from_secs(75),
-            drain_within: Duration::from_secs(10),
-            connections_max: 16_384,
-            connections_per_source_max: 4_096,
-            streams_max: 256,
-            head_bytes_max: 64 * 1024,
-        }
     }
 }
 
@@ -176,7 +154,7 @@ pub async fn serve(
     metrics: Arc<Metrics>,
     shutdown: impl Future<Output = ()> + Send,
 ) -> Result<(), ServeError> {
-    let (listener, transport) = &ports.0[0];
+    let (listener, transport) = &ports.listeners[0];
     let address = listener.local_addr().map_err(ServeError::Address)?;
     if matches!(transport, Transport::PlainOnLoopback) && !address.ip().to_canonical().is_loopback() {
         return Err(ServeError::PlainBeyondLoopback(address));
@@ -187,7 +165,7 @@ pub async fn serve(
         builder: builder(&limits),
         metrics,
     });
-    let places = Places::new(limits.connections_max, limits.connections_per_source_max);
+    let places = Connections::new(limits, ports.proxies.clone(), shared.metrics.connections());
     let (drain, draining) = watch::channel(false);
     let mut connections = JoinSet::new();
     let mut shutdown = pin!(shutdown);
@@ -196,12 +174,16 @@ pub async fn serve(
         tokio::select! {
             () = &mut shutdown => break,
             Some(_) = connections.join_next() => {}
-            Some((stream, from, transport)) = accepted.next() => match places.take(from.ip()) {
-                Ok(place) => {
-                    let (transport, draining) = (transport.clone(), draining.clone());
-                    Arc::clone(&shared).spawn(&mut connections, stream, transport, from, place, draining);
+            Some((stream, from, transport)) = accepted.next() => match places.admit(from.ip()) {
+                Ok(admitted) => {
+                    let (transport, draining, has_evicted) = (transport.clone(), draining.clone(), admitted.has_evicted);
+                    Arc::clone(&shared).spawn(&mut connections, stream, transport, from, admitted, draining);
+                    if has_evicted {
+                        // The evicted connection frees its file descriptor only when its task runs.
+                        yield_now().await;
+                    }
                 }
-                Err(reason) => shared.metrics.connection_refused(reason.name()),
+                Err(why) => shared.report_refusal(why, address, from),
             },
         }
     }
@@ -265,43 +247,74 @@ impl Shared {
         stream: BoxStream,
         transport: Transport,
         from: SocketAddr,
-        place: Place,
+        Admitted { place, evicted, .. }: Admitted,
         draining: watch::Receiver<bool>,
     ) {
-        connections.spawn(self.connection(stream, transport, from, place, draining));
+        connections.spawn(async move {
+            tokio::select! {
+                biased;
+                _ = evicted => {}
+                () = self.connection(stream, transport, from, place, draining) => {}
+            }
+        });
+    }
+
+    fn report_refusal(&self, why: NoPlace, listener: SocketAddr, from: SocketAddr) {
+        let (limits, port) = (&self.limits, listener.port());
+        let (reason, explanation) = match why {
+            NoPlace::Full => {
+                let (max, remedy) = (limits.connections_max, limits.limited_by.remedy());
+                (
+                    "full",
+                    format!("all {max} connections to port {port} were in use. {remedy}"),
+                )
+            }
+            NoPlace::FullForSource => {
+                let (max, source) = (limits.connections_per_source_max, source_of(from.ip()));
+                let remedy = if limits.limited_by != LimitedBy::Setting && max == limits.connections_max / 2 {
+                    limits.limited_by.remedy()
+                } else {
+                    "Raise limits.connections_per_source_max"
+                };
+                let problem = format!("all {max} connections that {source} may have to port {port} were in use");
+                (
+                    "full_for_source",
+                    format!("{problem}. {remedy}, unless that address floods the node"),
+                )
+            }
+        };
+        tracing::warn!("refused a connection: {explanation}");
+        self.metrics.connections().refused(reason);
+        self.metrics.connections().explain_refusal(explanation);
     }
 
     async fn connection(
-        self: Arc<Self>,
+        &self,
         stream: BoxStream,
         transport: Transport,
         from: SocketAddr,
-        place: Place,
+        mut place: Place,
         mut draining: watch::Receiver<bool>,
     ) {
-        let _open = self.metrics.connection_opened();
-        let Some(stream) = self.secured(stream, &transport, from).await else {
-            return;
-        };
         let activity = Activity::new(self.limits.head_within, self.limits.idle_max);
-        let io = TokioIo::new(Watched {
-            stream,
-            activity: Arc::clone(&activity),
-        });
-        let watched = Arc::clone(&activity);
+        let mut timed_out = pin!(activity.timed_out(|since| place.set_idle(since)));
+        let secured = tokio::select! {
+            biased;
+            secured = self.secured(stream, &transport, from) => secured,
+            () = timed_out.as_mut() => None,
+        };
+        let Some(stream) = secured else { return };
+        let io = TokioIo::new(Watched::new(stream, &activity));
         let service = service_fn(|request: Request<Incoming>| {
-            let answering = watched.request(&request);
-            let answer = self
-                .routes
-                .answer(with_peer(discarded_if_unread(request, &watched), from));
+            let answering = activity.request(&request);
+            let answer = self.routes.answer(with_peer(watched_body(request, &activity), from));
             answer.map(|response| Ok::<_, Infallible>(response.map(|body| answering.sending(body))))
         });
         let mut connection = pin!(self.builder.serve_connection(io, service));
-        let mut timer = pin!(sleep(self.limits.head_within));
         let ended = tokio::select! {
             biased;
             result = connection.as_mut() => Some(result),
-            () = quiet_for_too_long(&activity, timer.as_mut()) => None,
+            () = timed_out => None,
             _ = draining.wait_for(|draining| *draining) => None,
         };
         let ended = if let Some(result) = ended {
@@ -318,7 +331,6 @@ impl Shared {
         if let Err(error) = ended {
             tracing::debug!(%from, error, "a connection failed");
         }
-        drop(place);
     }
 
     /// The stream for HTTP; `None` if the TLS handshake fails or takes too long.
@@ -333,11 +345,11 @@ impl Shared {
             Ok(Ok(stream)) => Some(Box::new(stream?)),
             Ok(Err(error)) => {
                 tracing::debug!(%from, %error, "a TLS handshake failed");
-                self.metrics.connection_refused("handshake_failed");
+                self.metrics.connections().refused("handshake_failed");
                 None
             }
             Err(_) => {
-                self.metrics.connection_refused("handshake_slow");
+                self.metrics.connections().refused("handshake_slow");
                 None
             }
         }
@@ -347,26 +359,4 @@ impl Shared {
 fn with_peer(mut request: Request<Body>, from: SocketAddr) -> Request<Body> {
     request.extensions_mut().insert(Peer(from));
     request
-}
-
-/// Waits until the connection has timed out. The timer is reset only if it fired too early or would fire too late, so
-/// busy connections do not touch it.
-async fn quiet_for_too_long(activity: &Activity, mut timer: Pin<&mut Sleep>) {
-    poll_fn(|cx| {
-        loop {
-            let deadline = activity.deadline();
-            if let Some(deadline) = deadline.filter(|deadline| *deadline < timer.deadline()) {
-                timer.as_mut().reset(deadline);
-            }
-            if timer.as_mut().poll(cx).is_pending() {
-                return Poll::Pending;
-            }
-            match deadline {
-                Some(deadline) if deadline <= Instant::now() => return Poll::Ready(()),
-                Some(deadline) => timer.as_mut().reset(deadline),
-                None => timer.as_mut().reset(Instant::now() + LOOK_AGAIN_AFTER),
-            }
-        }
-    })
-    .await;
 }

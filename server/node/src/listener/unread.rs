@@ -1,4 +1,4 @@
-//! Discards the rest of a request that was answered before its body was read.
+//! The body of a request: notes when it is complete, and discards the rest if the request was answered before that.
 //!
 //! Most clients send the whole body before they read. If the connection were closed under them, they would see a broken
 //! pipe instead of the answer.
@@ -6,7 +6,7 @@
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use axum::body::{Body, Bytes};
@@ -17,47 +17,63 @@ use hyper::body::Incoming;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
 
-use super::activity::Activity;
+use super::activity::{Activity, Receiving};
 
 /// The connection is closed if the client pauses this long. In all, it has as much time as for the head of a request.
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
-/// The request with a body that is discarded if its handler drops it.
-pub(super) fn discarded_if_unread(request: Request<Incoming>, activity: &Arc<Activity>) -> Request<Body> {
-    // HTTP/2 resets only the stream, and a client that expects `100 Continue` waits for the answer.
-    if request.version() == Version::HTTP_2 || request.headers().contains_key(EXPECT) {
+/// The request with a body that is watched, and discarded if its handler drops it.
+pub(super) fn watched_body(request: Request<Incoming>, activity: &Arc<Activity>) -> Request<Body> {
+    if request.body().is_end_stream() {
         return request.map(Body::new);
     }
-    request.map(|body| Body::new(Discarded(Some(body), Arc::clone(activity))))
+    // HTTP/2 resets only the stream, and a client that expects `100 Continue` waits for the answer.
+    let discards = request.version() != Version::HTTP_2 && !request.headers().contains_key(EXPECT);
+    request.map(|body| {
+        Body::new(WatchedBody {
+            body: Some(body),
+            receiving: Some(activity.receiving()),
+            discarded_for: discards.then(|| Arc::clone(activity)),
+        })
+    })
 }
 
-/// The body is `None` only while it is dropped.
-struct Discarded(Option<Incoming>, Arc<Activity>);
+struct WatchedBody {
+    /// `None` only while it is dropped.
+    body: Option<Incoming>,
+    receiving: Option<Receiving>,
+    discarded_for: Option<Arc<Activity>>,
+}
 
-impl http_body::Body for Discarded {
+impl http_body::Body for WatchedBody {
     type Data = Bytes;
     type Error = hyper::Error;
 
     fn poll_frame(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<hyper::Result<Frame<Bytes>>>> {
-        let body = self.0.as_mut();
-        body.map_or(Poll::Ready(None), |body| Pin::new(body).poll_frame(cx))
+        let body = self.body.as_mut();
+        let frame = ready!(body.map_or(Poll::Ready(None), |body| Pin::new(body).poll_frame(cx)));
+        if frame.is_none() || self.is_end_stream() {
+            self.receiving = None;
+        }
+        Poll::Ready(frame)
     }
 
     fn is_end_stream(&self) -> bool {
-        self.0.as_ref().is_none_or(Incoming::is_end_stream)
+        self.body.as_ref().is_none_or(Incoming::is_end_stream)
     }
 
     fn size_hint(&self) -> SizeHint {
-        self.0.as_ref().map(Incoming::size_hint).unwrap_or_default()
+        self.body.as_ref().map(Incoming::size_hint).unwrap_or_default()
     }
 }
 
-impl Drop for Discarded {
+impl Drop for WatchedBody {
     fn drop(&mut self) {
-        if let Some(body) = self.0.take_if(|body| !body.is_end_stream())
+        if let Some(body) = self.body.take_if(|body| !body.is_end_stream())
+            && let Some(activity) = self.discarded_for.take()
             && let Ok(runtime) = Handle::try_current()
         {
-            runtime.spawn(discard(body, Arc::clone(&self.1)));
+            runtime.spawn(discard(body, activity));
         }
     }
 }

@@ -2,6 +2,7 @@
 //! in `scrape`.
 
 pub(crate) mod billing;
+pub mod connections;
 pub mod encode;
 mod memory;
 pub(crate) mod outboxes;
@@ -23,7 +24,8 @@ use prometheus_client::registry::{Registry, Unit};
 use crate::limits::memory::Memory;
 use crate::workers::Workers;
 use billing::BillingMetrics;
-use encode::{count, whole};
+use connections::ConnectionMetrics;
+use encode::whole;
 use outboxes::Outboxes;
 use service_levels::ServiceLevels;
 
@@ -52,9 +54,7 @@ pub struct Metrics {
     limited: Family<[(&'static str, &'static str); 1], Counter>,
     sessions_stored_max: Gauge,
     panics: Counter,
-    connections: Gauge,
-    connections_refused: Family<ReasonLabel, Counter>,
-    connections_max: Gauge,
+    connections: ConnectionMetrics,
     leader_changes: Counter,
     service_levels: ServiceLevels,
     workers: Workers,
@@ -73,21 +73,6 @@ struct ResultLabel {
     result: &'static str,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct ReasonLabel {
-    reason: &'static str,
-}
-
-/// An open connection.
-#[derive(Debug)]
-pub(crate) struct OpenConnection(Gauge);
-
-impl Drop for OpenConnection {
-    fn drop(&mut self) {
-        self.0.dec();
-    }
-}
-
 fn durations() -> Histogram {
     Histogram::new(DURATION_BOUNDS)
 }
@@ -100,6 +85,7 @@ impl Metrics {
             billing: BillingMetrics::new(&mut registry),
             service_levels: ServiceLevels::new(&mut registry),
             outboxes: Outboxes::new(&mut registry),
+            connections: ConnectionMetrics::new(&mut registry),
             registry,
             requests: Family::new_with_constructor(durations),
             acquires: Family::default(),
@@ -112,9 +98,6 @@ impl Metrics {
             limited: Family::default(),
             sessions_stored_max: Gauge::default(),
             panics: Counter::default(),
-            connections: Gauge::default(),
-            connections_refused: Family::default(),
-            connections_max: Gauge::default(),
             leader_changes: Counter::default(),
             workers: Workers::default(),
             memory: Memory::default(),
@@ -166,14 +149,6 @@ impl Metrics {
             "Requests that failed with an internal error",
             self.panics.clone(),
         );
-        registry.register("connections_open", "Open connections", self.connections.clone());
-        registry.register(
-            "connections_refused",
-            "Connections refused, by reason",
-            self.connections_refused.clone(),
-        );
-        let help = "Connections that the API accepts";
-        registry.register("connections_max", help, self.connections_max.clone());
         let help = "Elections of a leader that this node has seen, after the first";
         registry.register("raft_leader_changes", help, self.leader_changes.clone());
         registry.register_collector(Box::new(self.workers.clone()));
@@ -204,8 +179,8 @@ impl Metrics {
         self.leader_changes.inc();
     }
 
-    pub fn set_connections_max(&self, limit: usize) {
-        self.connections_max.set(count(limit));
+    pub const fn connections(&self) -> &ConnectionMetrics {
+        &self.connections
     }
 
     pub fn registry(&self) -> &Registry {
@@ -263,15 +238,6 @@ impl Metrics {
 
     pub fn panic(&self) {
         self.panics.inc();
-    }
-
-    pub(crate) fn connection_opened(&self) -> OpenConnection {
-        self.connections.inc();
-        OpenConnection(self.connections.clone())
-    }
-
-    pub(crate) fn connection_refused(&self, reason: &'static str) {
-        self.connections_refused.get_or_create(&ReasonLabel { reason }).inc();
     }
 }
 

@@ -1,0 +1,121 @@
+//! The limits of a listener, and how a node's memory and file descriptors reduce them.
+
+use std::time::Duration;
+
+/// What an open TLS connection takes, rounded up.
+const CONNECTION_BYTES: u64 = 32 << 10;
+
+/// Connections may take one part in this many of a node's memory.
+const MEMORY_DIVISOR: u64 = 8;
+
+/// Descriptors reserved for other purposes than API connections: peers in both directions, the ops listener, files, and
+/// the process itself.
+const DESCRIPTORS_RESERVED: u64 = 384;
+
+/// Limits on the resources of connections.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ServeLimits {
+    /// The maximum duration of a TLS handshake.
+    pub handshake_within: Duration,
+    /// The maximum time to receive a request's headers, from the first byte.
+    pub head_within: Duration,
+    /// The maximum idle time of a connection.
+    pub idle_max: Duration,
+    /// How long requests may continue during shutdown.
+    pub drain_within: Duration,
+    /// The maximum number of connections.
+    pub connections_max: usize,
+    /// What decides `connections_max`.
+    pub limited_by: LimitedBy,
+    /// The maximum number of connections from one address.
+    pub connections_per_source_max: usize,
+    /// The maximum number of concurrent requests on one HTTP/2 connection.
+    pub streams_max: u32,
+    /// The maximum size of a request's headers in bytes.
+    pub head_bytes_max: u32,
+}
+
+/// What allows the fewest connections.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LimitedBy {
+    Setting,
+    Memory,
+    Descriptors,
+}
+
+impl LimitedBy {
+    /// How an operator allows more connections.
+    pub const fn remedy(self) -> &'static str {
+        match self {
+            Self::Setting => "Raise limits.connections_max",
+            Self::Memory => "Give the node more memory",
+            Self::Descriptors => "Allow the node more open files (`ulimit -n`, or LimitNOFILE= of the service)",
+        }
+    }
+}
+
+impl Default for ServeLimits {
+    fn default() -> Self {
+        Self {
+            handshake_within: Duration::from_secs(10),
+            head_within: Duration::from_secs(10),
+            idle_max: Duration::from_secs(75),
+            drain_within: Duration::from_secs(10),
+            connections_max: 16_384,
+            limited_by: LimitedBy::Setting,
+            connections_per_source_max: 4_096,
+            streams_max: 256,
+            head_bytes_max: 64 * 1024,
+        }
+    }
+}
+
+impl ServeLimits {
+    /// Reduces the limits to what a node with this much memory can hold.
+    #[must_use]
+    pub fn within_memory(self, bytes: u64) -> Self {
+        self.at_most(bytes / MEMORY_DIVISOR / CONNECTION_BYTES, LimitedBy::Memory)
+    }
+
+    /// Reduces the limits to what a process with this many descriptors can serve.
+    #[must_use]
+    pub fn within_descriptors(self, descriptors: u64) -> Self {
+        let left = descriptors.saturating_sub(DESCRIPTORS_RESERVED).max(descriptors / 4);
+        self.at_most(left, LimitedBy::Descriptors)
+    }
+
+    /// One address then gets at most half of the connections.
+    fn at_most(self, connections: u64, limited_by: LimitedBy) -> Self {
+        let connections_max = usize::try_from(connections).unwrap_or(usize::MAX).max(2);
+        if connections_max >= self.connections_max {
+            return self;
+        }
+        Self {
+            connections_max,
+            limited_by,
+            connections_per_source_max: self.connections_per_source_max.min(connections_max / 2),
+            ..self
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn connections_leave_memory_and_descriptors_for_other_uses() {
+        for (memory_mib, descriptors, expected) in [
+            (4_096, 65_536, (16_384, 4_096, LimitedBy::Setting)),
+            (1_024, 65_536, (4_096, 2_048, LimitedBy::Memory)),
+            (1_024, 1_024, (640, 320, LimitedBy::Descriptors)),
+            (4_096, 256, (64, 32, LimitedBy::Descriptors)),
+            (4_096, 1, (2, 1, LimitedBy::Descriptors)),
+        ] {
+            let limits = ServeLimits::default().within_memory(memory_mib << 20);
+            let limits = limits.within_descriptors(descriptors);
+            let (all, of_source) = (limits.connections_max, limits.connections_per_source_max);
+            assert_eq!((all, of_source, limits.limited_by), expected);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! An idle connection never costs anybody a seat.
+
+use std::net::Ipv4Addr;
+
+use serde_json::{Value, json};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpSocket, TcpStream};
+use tokio::time::timeout;
+use usher_node::listener::{ServeLimits, TrustedProxies};
+
+use crate::activations::Machine;
+use crate::support::{Options, SOON, TestServer, until};
+
+const REQUEST: &[u8] = b"GET /api/v1/nothing HTTP/1.1\r\nHost: a\r\n\r\n";
+const PROXY: u8 = 9;
+const RELEASED_SDK: &str = "usher-client-python/0.4.0";
+
+fn address(last: u8) -> Ipv4Addr {
+    Ipv4Addr::new(127, 0, 0, last)
+}
+
+async fn limited(connections_max: usize, connections_per_source_max: usize) -> TestServer {
+    TestServer::with(Options {
+        serve_limits: ServeLimits {
+            connections_max,
+            connections_per_source_max,
+            ..ServeLimits::default()
+        },
+        proxies: TrustedProxies {
+            networks: address(PROXY).to_string().parse().unwrap(),
+            header: None,
+        },
+        ..Options::default()
+    })
+    .await
+}
+
+async fn connect(server: &TestServer, from: u8) -> TcpStream {
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.bind((address(from), 0).into()).unwrap();
+    socket.connect(server.server.api_address()).await.unwrap()
+}
+
+/// Whether the server answers a request on this connection.
+async fn answers(stream: &mut TcpStream) -> bool {
+    let mut answer = [0; 4_096];
+    let _ = stream.write_all(REQUEST).await;
+    let read = timeout(SOON, stream.read(&mut answer)).await.unwrap();
+    answer[..read.unwrap_or(0)].starts_with(b"HTTP/1.1 404 ")
+}
+
+/// A connection that has had its answer.
+async fn idle(server: &TestServer, from: u8) -> TcpStream {
+    let mut stream = connect(server, from).await;
+    assert!(answers(&mut stream).await, "a connection from {from} was refused");
+    stream
+}
+
+#[tokio::test]
+async fn a_new_connection_replaces_an_idle_one_of_the_largest_address_and_a_proxy_s_last() {
+    let server = limited(6, 6).await;
+    let mut open = Vec::new();
+    for from in [PROXY, PROXY, PROXY, 2, 3, 3, 4, 5] {
+        open.push(idle(&server, from).await);
+    }
+    let mut is_open = Vec::new();
+    for stream in &mut open {
+        is_open.push(answers(stream).await);
+    }
+    assert_eq!(is_open, [true, true, true, false, false, true, true, true]);
+    assert_eq!(server.metric("usher_connections_evicted_total").await, Some(2.0));
+}
+
+#[tokio::test]
+async fn an_address_at_its_limit_replaces_its_own_idle_connection() {
+    let server = limited(100, 1).await;
+    let (mut other, mut own) = (idle(&server, 2).await, idle(&server, 3).await);
+    idle(&server, 3).await;
+    assert_eq!((answers(&mut other).await, answers(&mut own).await), (true, false));
+}
+
+#[tokio::test]
+async fn connections_without_a_complete_request_give_way_after_two_seconds_and_refusals_are_reported() {
+    let server = limited(3, 3).await;
+    let body =
+        b"PUT /api/v1/licenses/heartbeat HTTP/1.1\r\nContent-Type: application/json\r\nContent-Length: 9\r\n\r\n{";
+    let mut stalled = Vec::new();
+    for sent in [&b""[..], &REQUEST[..9], body] {
+        stalled.push(connect(&server, 2).await);
+        stalled.last_mut().unwrap().write_all(sent).await.unwrap();
+    }
+    assert!(!answers(&mut connect(&server, 3).await).await);
+
+    // The connection that asks for the metrics is not idle.
+    let are_idle = async || {
+        server
+            .metric("usher_connections_idle")
+            .await
+            .filter(|idle| *idle >= 3.0)
+    };
+    until("idle connections", are_idle).await;
+    let notices = server.get("/cluster").await.expect(200)["notices"].to_string();
+    let explained = [
+        "refused a connection",
+        "all 3 connections",
+        "Raise limits.connections_max",
+    ];
+    assert!(explained.iter().all(|part| notices.contains(part)), "{notices}");
+}
+
+/// Whether the server closes the connection with its answer to this call.
+async fn closes(server: &TestServer, (agent, from): (&str, u8), call: &str, body: &Value) -> bool {
+    let (body, mut stream) = (body.to_string(), connect(server, from).await);
+    let head = format!("{call} HTTP/1.1\r\nHost: a\r\nUser-Agent: {agent}\r\nContent-Type: application/json");
+    let request = format!("{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+    stream.write_all(request.as_bytes()).await.unwrap();
+    let mut answer = vec![0; 16_384];
+    let read = timeout(SOON, stream.read(&mut answer)).await.unwrap().unwrap();
+    assert!(answer.starts_with(b"HTTP/1.1 "), "{call}");
+    assert!(read < answer.len());
+    !answers(&mut stream).await
+}
+
+#[tokio::test]
+async fn the_server_closes_the_connection_of_a_released_sdk_whose_next_call_is_far_away() {
+    let server = limited(100, 100).await;
+    let sold = server.sell(json!({"seats": 9})).await;
+    let acquire = json!({"license_key": sold.key, "hardware_id": "laptop-fingerprint"});
+    let session = json!({"session_id": server.acquire(&sold.key, "desk-fingerprint").await.expect(200)["session_id"]});
+    let (acquiring, renewing) = ("POST /api/v1/licenses/acquire", "PUT /api/v1/licenses/heartbeat");
+    for (client, is_closed) in [
+        ((RELEASED_SDK, 2), true),
+        (("usher-client-rust/0.3.0", 2), true),
+        ((RELEASED_SDK, PROXY), false),
+        (("usher-client-python/0.5.0", 2), false),
+        (("usher-client-python/0.40.0", 2), false),
+        (("curl/0.4.0", 2), false),
+    ] {
+        assert_eq!(
+            closes(&server, client, acquiring, &acquire).await,
+            is_closed,
+            "{client:?}"
+        );
+        assert_eq!(
+            closes(&server, client, renewing, &session).await,
+            is_closed,
+            "{client:?}"
+        );
+    }
+    // A released `doctor` reads the certificate from its connection after this refusal.
+    let unknown = json!({"session_id": "sid_00000000000000000000000000"});
+    assert!(!closes(&server, (RELEASED_SDK, 2), renewing, &unknown).await);
+
+    let sooner = json!({"heartbeat_seconds": 60});
+    server.patch(&format!("/plans/{}", sold.plan), sooner).await.expect(200);
+    assert!(!closes(&server, (RELEASED_SDK, 2), acquiring, &acquire).await);
+}
+
+#[tokio::test]
+async fn a_permit_ends_the_connection_of_a_released_sdk() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seat": "activation"})).await;
+    let (machine, agent) = (Machine::number(1), [("User-Agent", "usher-client-rust/0.4.0")]);
+    let activated = machine.acquire(&server, &sold.key, &agent).await;
+    let permit = json!({"permit": activated.body["permit"]});
+    let checked = machine.post(&server, "/activations/check", &agent, permit).await;
+    for answer in [activated, checked] {
+        assert_eq!((answer.status, answer.header("connection")), (200, "close"));
+    }
+}
