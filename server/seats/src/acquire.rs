@@ -3,45 +3,40 @@
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
-use licensing::activation::{EndActivation, Mover};
-use licensing::actor::Actor;
 use licensing::command::{Command, Proposal};
-use licensing::id::{ActivationNo, LicenseId, SecretHash};
+use licensing::id::SecretHash;
 use licensing::ledger::Ledger;
-use licensing::outcome::{Applied, Kind, Outcome};
+use licensing::outcome::{Applied, Outcome, Rejection};
 use licensing::version::Feature;
-use pasted::{Fault, LicenseKey};
-use raft::ProposeError;
 use serde::Serialize;
-use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
-use usher_api::http::activation_refusals::{client_too_old, variables_not_allowed, wrong_product};
-use usher_api::http::code::Code;
 use usher_api::http::extract::FrequentJson;
 use usher_api::http::problem::ApiError;
-use usher_api::http::rejection::not_found;
 use usher_api::http::seat_text::UserToken;
 use usher_api::http::sharing_refusals::for_released_client;
-use usher_licenses::licenses::conversions::Conversion;
 use usher_licenses::refusal_link::explanation_url;
 use utoipa::ToSchema;
 
-use crate::activations::hardware::{Parts, Reported};
+use crate::activations::hardware::{Known, Parts};
 use crate::activations::permit::{Asked, Permit, permit};
 use crate::admission::{Admission, admit};
-use crate::after_recovery::{if_empty, soften};
+use crate::after_grant::{confirm_key, note_conversion};
+use crate::after_recovery::soften;
 use crate::call::Call;
 use crate::headers::{ClientHeaders, Protocol};
 use crate::heartbeat::renew;
+use crate::license_facts::LicenseFacts;
+use crate::license_key::read_license;
 use crate::measured::{CallKind, Measured};
-use crate::refusal::{for_machine, lists_machines, refused};
+use crate::refusal::{for_machine, refused};
+use crate::released_sdks::Connection;
 use crate::request::AcquireRequest;
 use crate::response::respond;
 use crate::state::SeatsApi;
 use crate::user::user_of;
 use crate::wait::{Queued, ending_ticket};
 use crate::wants::Address;
-use crate::{Seat, check_certificate, expired_with_grant, seat};
+use crate::{Seat, check_certificate_at, expired_with_grant, seat};
 
 /// A session, or a permit for a client that takes permits.
 #[derive(Debug, Serialize, ToSchema)]
@@ -49,6 +44,15 @@ use crate::{Seat, check_certificate, expired_with_grant, seat};
 pub(crate) enum Acquired {
     Seat(Seat),
     Permit(Permit),
+}
+
+impl Acquired {
+    const fn next_call_seconds(&self) -> u64 {
+        match self {
+            Self::Seat(seat) => seat.heartbeat_seconds,
+            Self::Permit(permit) => permit.check_seconds,
+        }
+    }
 }
 
 /// The result of an acquire that is not refused.
@@ -139,6 +143,7 @@ pub(crate) async fn acquire_seat(
     State(api): State<SeatsApi>,
     source: Source,
     address: Address,
+    connection: Connection,
     headers: HeaderMap,
     request: FrequentJson<AcquireRequest>,
 ) -> Result<Response, ApiError> {
@@ -154,7 +159,7 @@ pub(crate) async fn acquire_seat(
         Err(error) => error.code().name(),
     });
     result.map(|answered| match answered {
-        Answered::Acquired(seat) => respond(&api, &seat),
+        Answered::Acquired(seat) => connection.close_unless_needed(respond(&api, &seat), seat.next_call_seconds()),
         Answered::Queued(ticket) => (StatusCode::ACCEPTED, respond(&api, &ticket)).into_response(),
     })
 }
@@ -166,258 +171,165 @@ async fn acquire(
     headers: &HeaderMap,
     request: AcquireRequest,
 ) -> Result<Answered, ApiError> {
-    let key = api.lookup().license_key(request.license_key.0.reveal());
-    let license = license_by_hash(api, source, &request.license_key.0, &key).await?;
-    let headers = ClientHeaders::of_acquire(api, headers)?;
-    check_certificate(api)?;
-    if request.named.as_ref().is_some_and(|named| !named.is_empty()) {
-        api.require(Feature::Units, "use")?;
+    let attempt = Attempt::check(api, (source, address), headers, request).await?;
+    let proposal = attempt.proposal().await?;
+    if let Some(permit) = attempt.unchanged_permit(&proposal).await? {
+        return Ok(permit.into());
     }
-    let user = match request.jwt_token.as_ref().and_then(UserToken::reveal) {
-        Some(token) => Box::pin(user_of(api, license, token)).await?,
-        None => None,
-    };
-    let protocol = headers.protocol;
-    api.cluster().ledger(|ledger| check_client(ledger, license, &headers))?;
-    let (asked, known) = match parts_for_permit(api, license, &headers, &request.hardware_id)? {
-        Some(parts) => {
-            let (parts, known) = parts.or_known(api, license, &headers.candidates).await?;
+    let (call, work) = (&attempt.call, api.begin_work(&proposal.command).await);
+    match admit(api, source, attempt.license.id, &proposal).await {
+        Ok(Admission::Propose) => {}
+        Ok(Admission::Heartbeat(session)) => {
+            let seat = renew(api, attempt.protocol, &call.session, session).await;
+            return seat.map(Answered::from);
+        }
+        Err(refusal) => {
+            drop(work);
+            return Err(Box::pin(ending_ticket(api, &call.session, attempt.with_machines(refusal))).await);
+        }
+    }
+    let command = proposal.command.clone();
+    let applied = api.propose_begun(proposal, work).await?;
+    attempt.answer(&command, &applied).await
+}
+
+/// An acquire that has passed the checks of this node. Whether it gets a seat is for the ledger to decide.
+struct Attempt<'a> {
+    api: &'a SeatsApi,
+    key: SecretHash,
+    license: LicenseFacts,
+    protocol: Protocol,
+    call: Call,
+    /// If the machine is to get a permit: what the permit says, and all ids of the machine.
+    machine: Option<(Asked, Known)>,
+    /// The parts that the client has reported, whether or not it gets a permit.
+    reported: Option<Parts>,
+}
+
+impl<'a> Attempt<'a> {
+    /// Finds the license and the user, and rejects what they do not allow this client.
+    async fn check(
+        api: &'a SeatsApi,
+        (source, address): (Source, Address),
+        headers: &HeaderMap,
+        request: AcquireRequest,
+    ) -> Result<Self, ApiError> {
+        let key = api.lookup().license_key(request.license_key.0.reveal());
+        let license = read_license(api, source, (&request.license_key.0, &key), |ledger, license| {
+            LicenseFacts::read(api, ledger, license)
+        })
+        .await?;
+        let headers = ClientHeaders::of_acquire(headers, license.reads_headers)?;
+        check_certificate_at(api, license.at)?;
+        if request.named.as_ref().is_some_and(|named| !named.is_empty()) {
+            api.require(Feature::Units, "use")?;
+        }
+        let user = match request.jwt_token.as_ref().and_then(UserToken::reveal) {
+            Some(token) => Box::pin(user_of(api, license.id, token)).await?,
+            None => None,
+        };
+        license.check_client(&headers)?;
+        let reported = || Some(headers.hardware.as_ref()?.parts(&request.hardware_id));
+        let mut machine = None;
+        if license.gives_permit(&headers)
+            && let Some(parts) = reported()
+        {
+            let (parts, known) = parts.or_known(api, license.id, &headers.candidates).await?;
             let asked = Asked {
                 parts,
                 nonce: headers.nonce.clone().unwrap_or_default(),
                 is_for_all_accounts: headers.is_for_all_accounts,
             };
-            (Some(asked), Some(known))
+            machine = Some((asked, known));
         }
-        None => (None, None),
-    };
-    let marked = |error| match &known {
-        Some(known) => for_machine(api, error, license, known),
-        None => error,
-    };
-    let measured = headers
-        .hardware
-        .as_ref()
-        .map(|reported| reported.parts(&request.hardware_id));
-    let call = Call::new(api, license, user, (address, headers), request);
-    let checks_key = api.cluster().ledger(|ledger| ledger.supports(Feature::KeyCheck));
-    let proposal = call.proposal(
-        api,
-        checks_key.then_some(key),
-        call.replaced(api).await?,
-        asked.as_ref().map(|asked| &asked.parts),
-    );
-    if let Some(asked) = &asked
-        && api.cluster().ledger(|ledger| ledger.is_activated(&proposal.command))
-    {
-        // Like a check, this is usually answered from a read, so that repeating it writes nothing.
-        api.cluster().barrier().await?;
-        let read = |ledger: &Ledger| {
-            ledger.license_by_key(&key)?;
-            Some((ledger.permitted_without_change(&proposal)?, ledger.seq(), ledger.at()))
-        };
-        if let Some((permitted, seq, at)) = api.cluster().ledger(read) {
-            return permit(api, &permitted, asked, seq, at).map(Answered::from);
-        }
-    }
-    let work = api.begin_work(&proposal.command).await;
-    match admit(api, source, license, &proposal).await {
-        Ok(Admission::Heartbeat(session)) => {
-            return renew(api, protocol, &call.session, session).await.map(Answered::from);
-        }
-        Ok(_) => {}
-        Err(refusal) => {
-            drop(work);
-            return Err(Box::pin(ending_ticket(api, &call.session, marked(refusal))).await);
-        }
-    }
-    let command = proposal.command.clone();
-    let applied = api.propose_begun(proposal, work).await?;
-    if matches!(applied.outcome, Outcome::Granted(_) | Outcome::Permitted(_)) {
-        // A follower can get the outcome before it has applied the command, and the answer is made from its ledger too.
-        api.cluster().wait_for_command(applied.seq).await?;
-        if !checks_key {
-            Box::pin(confirm_key(api, &key, license, &applied)).await?;
-        }
-        if let Some(parts) = &measured {
-            note_conversion(api, license, parts).await;
-        }
-    }
-    match (&applied.outcome, asked) {
-        (Outcome::Granted(allowance), _) => {
-            seat(api, protocol, &call.session, allowance, (applied.seq, applied.at)).map(Answered::from)
-        }
-        (Outcome::Permitted(permitted), Some(asked)) => {
-            permit(api, permitted, &asked, applied.seq, applied.at).map(Answered::from)
-        }
-        (Outcome::Queued(place), _) => Ok(Answered::Queued(Queued::of(&call.session, *place))),
-        (Outcome::Rejected(rejection), _) => {
-            // The key of a trial is public, so its refusals are not recorded, and show no counts.
-            let refused_holder = |ledger: &Ledger| ledger.asker(&command).filter(|_| !ledger.is_trial(license));
-            let holder = api.cluster().ledger(refused_holder);
-            let url = holder.and_then(|holder| explanation_url(api, license, holder, &applied, rejection));
-            let refusal = expired_with_grant(api, rejection, applied.at)
-                .unwrap_or_else(|| marked(refused(api, rejection.clone(), |_| Some(license))).explanation_url(url));
-            Err(Box::pin(ending_ticket(api, &call.session, refusal)).await)
-        }
-        (other, _) => Err(ApiError::internal(format!(
-            "unexpected outcome of an acquire: {other:?}"
-        ))),
-    }
-}
-
-/// Counts a trial as converted if its computer now uses a license. A figure must not fail an acquire.
-async fn note_conversion(api: &Api, license: LicenseId, parts: &Parts) {
-    let found = |ledger: &Ledger| Conversion::of(ledger, license, |trial| parts.hashed(api, trial));
-    if let Some(transaction) = api.cluster().ledger(found)
-        && let Err(error) = Box::pin(api.worker().commit(transaction)).await
-    {
-        tracing::debug!(%error, "could not record a converted trial");
-    }
-}
-
-/// Rejects the key of another product, and what the plan does not offer: all accounts, or a name from a variable.
-fn check_client(ledger: &Ledger, license: LicenseId, headers: &ClientHeaders) -> Result<(), ApiError> {
-    let Some(plan) = ledger.license(license).and_then(|license| ledger.plan(license.plan)) else {
-        return Ok(());
-    };
-    if let Some((wanted, product)) = headers.product.as_deref().zip(ledger.product(plan.product))
-        && wanted != &*product.code
-    {
-        return Err(wrong_product(&product.name));
-    }
-    if headers.needs_all_accounts
-        && ledger
-            .activation_terms(plan.id)
-            .is_none_or(|terms| terms.trial.is_some())
-    {
-        let detail = "This license is a trial or has floating seats, so it cannot be activated for all accounts.";
-        return Err(ApiError::new(Code::Forbidden, detail));
-    }
-    // Of older clients, only those that send measured parts show that no variable names them.
-    let is_chosen = || {
-        let is_measured = matches!(headers.hardware, Some(Reported::Measured(_)));
-        headers.is_from_variables.unwrap_or(!is_measured)
-    };
-    if ledger.plan_settings(plan.id).refuses_chosen_fingerprints && is_chosen() {
-        return Err(variables_not_allowed());
-    }
-    Ok(())
-}
-
-/// The machine's parts if it is to get a permit. Rejects what the license does not allow this client.
-fn parts_for_permit(
-    api: &Api,
-    license: LicenseId,
-    headers: &ClientHeaders,
-    hardware_id: &str,
-) -> Result<Option<Parts>, ApiError> {
-    api.cluster().ledger(|ledger| {
-        if headers.protocol == Protocol::First {
-            return if ledger.fits_small_token(license) {
-                Ok(None)
-            } else {
-                Err(client_too_old())
-            };
-        }
-        if ledger.activation_terms_of(license).is_none() {
-            return Ok(None);
-        }
-        if headers.replace.is_some() && !lists_machines(ledger, license) {
-            let detail =
-                "Computers of this license cannot be replaced from the application. Ask the license's administrator.";
-            return Err(ApiError::new(Code::Forbidden, detail));
-        }
-        Ok(headers.hardware.as_ref().map(|reported| reported.parts(hardware_id)))
-    })
-}
-
-/// Takes back a seat whose key was replaced between the lookup and the grant. Before cluster version 4, the command names
-/// only the license, so the session or the activation would outlive the key.
-async fn confirm_key(api: &Api, key: &SecretHash, license: LicenseId, applied: &Applied) -> Result<(), ApiError> {
-    let session = match &applied.outcome {
-        Outcome::Granted(allowance) => Some(allowance.session),
-        _ => None,
-    };
-    if api.cluster().ledger(|ledger| ledger.license_by_key(key).is_some()) {
-        return Ok(());
-    }
-    let activation = ActivationNo::new(applied.seq.get());
-    let is_new = api
-        .cluster()
-        .ledger(|ledger| ledger.activation(license, activation).is_some());
-    let end = EndActivation {
-        license,
-        activation,
-        by: Mover::Staff,
-        is_returned: true,
-    };
-    let command = is_new
-        .then_some(Command::EndActivation(end))
-        .or(session.map(|session| Command::Release { session }));
-    if let Some(command) = command {
-        let undo = Proposal {
-            actor: Actor::Client,
-            request: None,
-            not_after: Some(api.valid_until()),
-            command,
-        };
-        api.propose(undo).await.map_err(|_| ProposeError::OutcomeUnknown)?;
-    }
-    Err(not_found(Kind::License))
-}
-
-pub(crate) async fn license_of(api: &Api, source: Source, key: &LicenseKey) -> Result<LicenseId, ApiError> {
-    license_by_hash(api, source, key, &api.lookup().license_key(key.reveal())).await
-}
-
-async fn license_by_hash(
-    api: &Api,
-    source: Source,
-    key: &LicenseKey,
-    hash: &SecretHash,
-) -> Result<LicenseId, ApiError> {
-    let found = source
-        .find(api, |ledger: &Ledger| {
-            ledger.license_by_key(hash).map(|license| license.id)
+        Ok(Self {
+            api,
+            key,
+            protocol: headers.protocol,
+            machine,
+            reported: reported(),
+            call: Call::new(api, license.id, user, (address, headers), request),
+            license,
         })
-        .await?;
-    if found.is_some_and(|license| api.cluster().ledger(|ledger| ledger.is_at_site(license))) {
-        let detail =
-            "This license is used on your organization's own server. Ask your administrator for its URL and a key.";
-        return Err(ApiError::new(Code::LicenseNotFound, detail));
     }
-    found.ok_or_else(|| {
-        api.metrics().unknown_license_key();
-        if_empty(api).unwrap_or_else(|| unknown(api, key.reveal()))
-    })
-}
 
-/// The error for a key that no license has. It is an invalid request only if it looks like a damaged key of usher:
-/// applications keep their offline token after that answer, which they must not do if an imported key was replaced.
-fn unknown(api: &Api, key: &str) -> ApiError {
-    let Err(fault) = LicenseKey::parse(key) else {
-        return not_found(Kind::License);
-    };
-    if LicenseKey::is_doubled(key) {
-        return ApiError::field("license_key", "this is the same key twice; paste it once");
+    async fn proposal(&self) -> Result<Proposal, ApiError> {
+        let key = self.license.checks_key.then_some(self.key);
+        let replaced = self.call.replaced(self.api).await?;
+        let parts = self.machine.as_ref().map(|(asked, _)| &asked.parts);
+        Ok(self.call.proposal(self.api, key, replaced, parts))
     }
-    let (prefix, body) = key.split_once('-').unwrap_or((key, ""));
-    let is_cut_off =
-        body.split('-').all(|group| group.len() <= 5) && body.rsplit('-').skip(1).all(|group| group.len() == 5);
-    let is_similar = is_cut_off || matches!(fault, Fault::Mistyped | Fault::Incomplete { found: 29 | 31 });
-    // If only the prefix is mistyped, the check digits match with the right one.
-    let is_damaged = |known: &str| {
-        (is_similar && known.eq_ignore_ascii_case(prefix))
-            || (fault == Fault::Mistyped && LicenseKey::parse(&format!("{known}-{body}")).is_ok())
-    };
-    let is_invalid = |ledger: &Ledger| {
-        // Before version 2 no key is imported, and nodes of version 0.1 refuse all other forms.
-        !ledger.supports(Feature::ImportedKeys) || ledger.products(None).any(|product| is_damaged(&product.key_prefix))
-    };
-    if api.cluster().ledger(is_invalid) {
-        return ApiError::field("license_key", fault.to_string());
+
+    /// The permit of a machine that is activated already. Like a check, this is usually answered from a read, so that
+    /// repeating it writes nothing.
+    async fn unchanged_permit(&self, proposal: &Proposal) -> Result<Option<Permit>, ApiError> {
+        let cluster = self.api.cluster();
+        let is_activated = |_: &_| cluster.ledger(|ledger| ledger.is_activated(&proposal.command));
+        let Some((asked, _)) = self.machine.as_ref().filter(is_activated) else {
+            return Ok(None);
+        };
+        cluster.barrier().await?;
+        let read = |ledger: &Ledger| {
+            ledger.license_by_key(&self.key)?;
+            Some((ledger.permitted_without_change(proposal)?, ledger.seq(), ledger.at()))
+        };
+        let found = cluster.ledger(read);
+        let signed = found.map(|(permitted, seq, at)| permit(self.api, &permitted, asked, seq, at));
+        signed.transpose()
     }
-    let detail = "No license has this key. Copy it again, with its upper and lower case, spaces and dashes.";
-    ApiError::new(Code::LicenseNotFound, detail)
+
+    /// Turns the ledger's decision into the answer.
+    async fn answer(&self, command: &Command, applied: &Applied) -> Result<Answered, ApiError> {
+        let (api, session) = (self.api, &self.call.session);
+        match (&applied.outcome, &self.machine) {
+            (Outcome::Granted(allowance), _) => {
+                self.finish_grant(applied).await?;
+                seat(api, self.protocol, session, allowance, (applied.seq, applied.at)).map(Answered::from)
+            }
+            (Outcome::Permitted(permitted), Some((asked, _))) => {
+                self.finish_grant(applied).await?;
+                permit(api, permitted, asked, applied.seq, applied.at).map(Answered::from)
+            }
+            (Outcome::Queued(place), _) => Ok(Answered::Queued(Queued::of(session, *place))),
+            (Outcome::Rejected(rejection), _) => {
+                let refusal = self.refusal(command, applied, rejection);
+                Err(Box::pin(ending_ticket(api, session, refusal)).await)
+            }
+            (other, _) => Err(ApiError::internal(format!(
+                "unexpected outcome of an acquire: {other:?}"
+            ))),
+        }
+    }
+
+    async fn finish_grant(&self, applied: &Applied) -> Result<(), ApiError> {
+        // A follower can get the outcome before it has applied the command, and the answer is made from its ledger too.
+        self.api.cluster().wait_for_command(applied.seq).await?;
+        if !self.license.checks_key {
+            Box::pin(confirm_key(self.api, &self.key, self.license.id, applied)).await?;
+        }
+        if let Some(parts) = &self.reported {
+            note_conversion(self.api, self.license.id, parts).await;
+        }
+        Ok(())
+    }
+
+    fn refusal(&self, command: &Command, applied: &Applied, rejection: &Rejection) -> ApiError {
+        let (api, license) = (self.api, self.license.id);
+        // The key of a trial is public, so its refusals are not recorded, and show no counts.
+        let refused_holder = |ledger: &Ledger| ledger.asker(command).filter(|_| !ledger.is_trial(license));
+        let holder = api.cluster().ledger(refused_holder);
+        let url = holder.and_then(|holder| explanation_url(api, license, holder, applied, rejection));
+        expired_with_grant(api, rejection, applied.at).unwrap_or_else(|| {
+            let refusal = refused(api, rejection.clone(), |_| Some(license));
+            self.with_machines(refusal).explanation_url(url)
+        })
+    }
+
+    /// Adds the license's machines to the refusal of a permit, with this one marked.
+    fn with_machines(&self, refusal: ApiError) -> ApiError {
+        match &self.machine {
+            Some((_, known)) => for_machine(self.api, refusal, self.license.id, known),
+            None => refusal,
+        }
+    }
 }

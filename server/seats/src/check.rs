@@ -16,7 +16,7 @@ use usher_licenses::licenses::view::reason;
 use usher_licenses::sharing::status::PresentUse;
 use utoipa::ToSchema;
 
-use crate::acquire::license_of;
+use crate::license_key::license_of;
 use crate::state::SeatsApi;
 use usher_notices::mail::portal_url;
 

@@ -7,9 +7,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName};
 use licensing::id::ActivationNo;
 use licensing::time::At;
-use licensing::version::Feature;
 use percent_encoding::percent_decode;
-use usher_api::Api;
 use usher_api::http::extract::only;
 use usher_api::http::machine::ActivationId;
 use usher_api::http::problem::ApiError;
@@ -99,10 +97,8 @@ pub(crate) struct ClientHeaders {
 }
 
 impl ClientHeaders {
-    /// The headers of an acquire, whose license this node has found. Before cluster version 3 they are ignored, because
-    /// nodes of earlier releases ignore them, and all nodes must give the same answer.
-    pub(crate) fn of_acquire(api: &Api, headers: &HeaderMap) -> Result<Self, ApiError> {
-        let is_known = || api.cluster().ledger(|ledger| ledger.supports(Feature::RequestDetails));
+    /// The headers of an acquire. They are ignored unless the cluster version knows them.
+    pub(crate) fn of_acquire(headers: &HeaderMap, are_known: bool) -> Result<Self, ApiError> {
         let has_any = [
             MACHINE,
             PROTOCOL,
@@ -119,7 +115,7 @@ impl ClientHeaders {
         ]
         .iter()
         .any(|name| headers.contains_key(name));
-        if has_any && is_known() {
+        if has_any && are_known {
             Self::read(headers)
         } else {
             Ok(Self::default())

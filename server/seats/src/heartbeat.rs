@@ -18,6 +18,7 @@ use crate::after_recovery::soften;
 use crate::headers::Protocol;
 use crate::measured::{CallKind, Measured};
 use crate::refusal::refused;
+use crate::released_sdks::Connection;
 use crate::response::respond;
 use crate::state::SeatsApi;
 use crate::{Seat, check_certificate, expired_with_grant, find_own_session, seat};
@@ -46,6 +47,7 @@ pub(crate) struct SessionRequest {
 pub(crate) async fn keep_seat(
     State(api): State<SeatsApi>,
     protocol: Protocol,
+    connection: Connection,
     // A session has no versions, but the API's document lists `If-Match` for every PUT, with its form.
     _: SeenVersion,
     request: FrequentJson<SessionRequest>,
@@ -58,7 +60,7 @@ pub(crate) async fn keep_seat(
         Ok(_) => "renewed",
         Err(error) => error.code().name(),
     });
-    result.map(|seat| respond(&api, &seat))
+    result.map(|seat| connection.close_unless_needed(respond(&api, &seat), seat.heartbeat_seconds))
 }
 
 async fn keep(api: &Api, protocol: Protocol, secret: &SessionId) -> Result<Seat, ApiError> {

@@ -4,6 +4,7 @@
 mod acquire;
 pub mod activations;
 mod admission;
+mod after_grant;
 mod after_recovery;
 mod batch;
 mod call;
@@ -12,10 +13,13 @@ mod codes;
 pub mod direct;
 mod headers;
 mod heartbeat;
+mod license_facts;
+mod license_key;
 pub mod loans;
 mod measured;
 mod refusal;
 mod release;
+mod released_sdks;
 mod request;
 mod response;
 pub mod state;
@@ -307,10 +311,16 @@ fn expired_with_grant(api: &Api, rejection: &Rejection, at: At) -> Option<ApiErr
 
 /// Rejects a call that needs a signature if the certificate is not valid now, before a seat is taken.
 pub(crate) fn check_certificate(api: &Api) -> Result<(), ApiError> {
-    let at = api.cluster().ledger(|ledger| {
-        api.signer().follow_grant(ledger, &api.config().roots);
-        ledger.at()
-    });
+    check_certificate_at(api, api.cluster().ledger(|ledger| signing_time(api, ledger)))
+}
+
+/// The time for [`check_certificate_at`]. At a site, this also gives the signer the certificates of the newest grant.
+fn signing_time(api: &Api, ledger: &Ledger) -> At {
+    api.signer().follow_grant(ledger, &api.config().roots);
+    ledger.at()
+}
+
+fn check_certificate_at(api: &Api, at: At) -> Result<(), ApiError> {
     let from = api.signer().certified_from();
     if is_dated_after(from, at) {
         let detail = format!(

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::HeaderMap;
+use axum::response::{IntoResponse, Response};
 use licensing::activation::{CheckPermit, EndActivation, Mover, Part, Presented};
 use licensing::catalogue::LicenseStatus;
 use licensing::command::Command;
@@ -32,13 +33,14 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::hardware::Candidates;
 use super::permit::{Asked, Permit, permit, recognise};
-use crate::acquire::license_of;
 use crate::after_recovery::if_restored;
 use crate::after_recovery::soften;
 use crate::call::by_client;
 use crate::headers::ClientHeaders;
+use crate::license_key::license_of;
 use crate::measured::{CallKind, Measured};
 use crate::refusal::{machines, refused};
+use crate::released_sdks::Connection;
 use crate::request::ClientBody;
 use crate::{SeatsInUse, check_certificate};
 
@@ -123,14 +125,15 @@ impl PermitRequest {
 )]
 pub(crate) async fn check_permit(
     State(api): State<Api>,
+    connection: Connection,
     headers: HeaderMap,
     request: FrequentJson<PermitRequest>,
-) -> Result<Answer<Permit>, ApiError> {
+) -> Result<Response, ApiError> {
     let result = Measured::begin(&api, CallKind::Heartbeat).end(check(&api, &headers, request.value).await);
     let result = result.map_err(|error| soften(&api, error));
     api.metrics()
         .heartbeat(result.as_ref().map_or_else(|error| error.code().name(), |_| "renewed"));
-    result.map(Answer)
+    result.map(|permit| connection.close_unless_needed(Answer(&permit).into_response(), permit.check_seconds))
 }
 
 async fn check(api: &Api, headers: &HeaderMap, request: PermitRequest) -> Result<Permit, ApiError> {

@@ -40,6 +40,9 @@ pub(crate) struct Permit {
     renewal_url: Option<String>,
     /// The time on the cluster clock.
     server_time: Timestamp,
+    /// The time until the next check.
+    #[serde(skip)]
+    pub(crate) check_seconds: u64,
 }
 
 /// What a permit says about the request for it.
@@ -91,6 +94,7 @@ pub(crate) fn permit(api: &Api, permitted: &Permitted, asked: &Asked, seq: Seq, 
         }),
         renewal_url,
         server_time: Timestamp(at),
+        check_seconds: permitted.check_every.secs_ceil(),
     })
 }
 

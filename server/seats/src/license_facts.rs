@@ -1,0 +1,88 @@
+//! What an acquire must know about its license before it is proposed. All of it comes from one read of the ledger.
+
+use std::sync::Arc;
+
+use licensing::catalogue::License;
+use licensing::id::LicenseId;
+use licensing::ledger::Ledger;
+use licensing::time::At;
+use licensing::version::Feature;
+use usher_api::Api;
+use usher_api::http::activation_refusals::{client_too_old, variables_not_allowed, wrong_product};
+use usher_api::http::code::Code;
+use usher_api::http::problem::ApiError;
+
+use crate::activations::hardware::Reported;
+use crate::headers::{ClientHeaders, Protocol};
+use crate::refusal::lists_machines;
+use crate::signing_time;
+
+#[allow(clippy::struct_excessive_bools, reason = "independent facts about one license")]
+pub(crate) struct LicenseFacts {
+    pub(crate) id: LicenseId,
+    /// The cluster clock at the time of the read.
+    pub(crate) at: At,
+    /// Whether the cluster version knows the headers of an acquire. Until then they are ignored, because nodes of earlier
+    /// releases ignore them, and all nodes must give the same answer.
+    pub(crate) reads_headers: bool,
+    /// Whether the ledger checks the key again when it applies the command.
+    pub(crate) checks_key: bool,
+    /// The product's code and name.
+    product: Option<(Arc<str>, Arc<str>)>,
+    has_activations: bool,
+    is_trial: bool,
+    lists_machines: bool,
+    refuses_variables: bool,
+    fits_small_token: bool,
+}
+
+impl LicenseFacts {
+    pub(crate) fn read(api: &Api, ledger: &Ledger, license: &License) -> Self {
+        let product = ledger.plan(license.plan).and_then(|plan| ledger.product(plan.product));
+        let activations = ledger.activation_terms(license.plan);
+        Self {
+            id: license.id,
+            at: signing_time(api, ledger),
+            reads_headers: ledger.supports(Feature::RequestDetails),
+            checks_key: ledger.supports(Feature::KeyCheck),
+            product: product.map(|product| (Arc::clone(&product.code), Arc::clone(&product.name))),
+            has_activations: activations.is_some(),
+            is_trial: activations.is_some_and(|terms| terms.trial.is_some()),
+            lists_machines: activations.is_some() && lists_machines(ledger, license.id),
+            refuses_variables: ledger.plan_settings(license.plan).refuses_chosen_fingerprints,
+            fits_small_token: ledger.fits_small_token(license.id),
+        }
+    }
+
+    /// Whether this client gets a permit instead of a session, if it reports its hardware.
+    pub(crate) fn gives_permit(&self, headers: &ClientHeaders) -> bool {
+        self.has_activations && headers.protocol == Protocol::Second
+    }
+
+    /// Rejects the key of another product, and what the license does not offer to this client.
+    pub(crate) fn check_client(&self, headers: &ClientHeaders) -> Result<(), ApiError> {
+        if let Some((wanted, (code, name))) = headers.product.as_deref().zip(self.product.as_ref())
+            && wanted != &**code
+        {
+            return Err(wrong_product(name));
+        }
+        if headers.needs_all_accounts && (self.is_trial || !self.has_activations) {
+            let detail = "This license is a trial or has floating seats, so it cannot be activated for all accounts.";
+            return Err(ApiError::new(Code::Forbidden, detail));
+        }
+        // Of older clients, only those that send measured parts show that no variable names them.
+        let is_measured = matches!(headers.hardware, Some(Reported::Measured(_)));
+        if self.refuses_variables && headers.is_from_variables.unwrap_or(!is_measured) {
+            return Err(variables_not_allowed());
+        }
+        if headers.protocol == Protocol::First && !self.fits_small_token {
+            return Err(client_too_old());
+        }
+        if self.gives_permit(headers) && headers.replace.is_some() && !self.lists_machines {
+            let detail =
+                "Computers of this license cannot be replaced from the application. Ask the license's administrator.";
+            return Err(ApiError::new(Code::Forbidden, detail));
+        }
+        Ok(())
+    }
+}
