@@ -430,6 +430,24 @@ async fn a_stream_shows_granted_and_ended_sessions_only_to_callers_who_may_see_t
 }
 
 #[tokio::test]
+async fn a_quiet_stream_gets_keep_alives_while_other_customers_are_busy() {
+    let server = TestServer::start().await;
+    let made = business(&server, &["Alpha", "Bravo"]).await;
+    let quiet = server.request("GET", "/sessions/stream?customer=crm-0");
+    let session = text(&take(&server, &made[1].1, "bravo-host").await["session_id"]);
+    let busy = async {
+        loop {
+            server.heartbeat(&session).await.expect(200);
+            tokio::time::sleep(Duration::from_millis(500)).await;
+        }
+    };
+    tokio::select! {
+        (told, has_ended) = heard(quiet.send().await.unwrap(), "\n:\n\n") => assert!(!has_ended, "{told}"),
+        () = busy => {}
+    }
+}
+
+#[tokio::test]
 async fn a_stream_ends_after_its_duration_and_with_the_login() {
     let server = TestServer::start().await;
     let made = business(&server, &["Alpha"]).await;

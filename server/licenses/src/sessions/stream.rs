@@ -17,7 +17,7 @@ use licensing::seat::SessionState;
 use raft::{SessionChanges, SessionUpdate};
 use serde::{Deserialize, Deserializer, Serialize};
 use tokio::sync::{broadcast, watch};
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, sleep_until};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::Query;
@@ -181,12 +181,14 @@ impl Watch {
         if !std::mem::replace(&mut self.sent_ready, true) {
             return Some(event("ready", "{}"));
         }
+        // Changes that the filters drop must not delay the keep-alive.
+        let keep_alive_at = Instant::now() + ALIVE_EVERY;
         loop {
             let updates = tokio::select! { biased;
                 _ = self.stopping.wait_for(|stopping| *stopping) => return None,
                 () = sleep_until(self.until) => return None,
+                () = sleep_until(keep_alive_at) => None,
                 updates = self.updates.recv() => Some(updates),
-                () = sleep(ALIVE_EVERY) => None,
             };
             if !self.api.cluster().ledger(|ledger| self.caller.is_still_in(ledger)) {
                 return None;
