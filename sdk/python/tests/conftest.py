@@ -79,10 +79,10 @@ def timeouts(monkeypatch: pytest.MonkeyPatch) -> List[float]:
     call = Transport.call
 
     def recording(
-        self: Transport, index: int, method: str, path: str, body: Any, timeout: float, *more: Any
+        self: Transport, index: int, method: str, path: str, body: Any, timeout: float, *more: Any, **named: Any
     ) -> Response:
         recorded.append(timeout)
-        return call(self, index, method, path, body, timeout, *more)
+        return call(self, index, method, path, body, timeout, *more, **named)
 
     monkeypatch.setattr(Transport, "call", recording)
     return recorded

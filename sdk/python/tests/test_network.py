@@ -19,7 +19,7 @@ from typing import Any, Callable, Dict, Iterator, List
 import pytest
 
 import usher_client
-from tests.conftest import IS_WINDOWS, beat, calls, eventually, state_of
+from tests.conftest import DEADLINE_SECONDS, IS_WINDOWS, beat, calls, eventually, state_of
 from tests.proxy import Proxy
 from usher_client import ConfigurationError, ConnectionFailed, State
 from usher_client._address import Server
@@ -121,21 +121,62 @@ def test_addresses_may_be_given_as_a_list_or_in_one_text(clock: ManualClock) -> 
                 assert seat.state is State.ACTIVE
 
 
-def test_one_connection_serves_many_calls(server: FakeUsher, clock: ManualClock) -> None:
-    opened: List[object] = []
-    connect = Transport._connect
+@pytest.mark.parametrize(("heartbeat", "connections"), [(50, 1), (300, 4)])
+def test_a_connection_is_kept_only_for_a_call_within_a_minute(
+    clock: ManualClock, monkeypatch: pytest.MonkeyPatch, heartbeat: int, connections: int
+) -> None:
+    opened: List[socket.socket] = []
+    connect = socket.create_connection
 
-    def counting(self: Transport, index: int, deadline: float) -> Any:
-        opened.append(index)
-        return connect(self, index, deadline)
+    def recording(*given: Any) -> socket.socket:
+        opened.append(connect(*given))
+        return opened[-1]
 
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(Transport, "_connect", counting)
-        with server.seat() as seat:
-            for _ in range(4):
-                beat(seat, clock)
-    assert len(server.requests) == 6
-    assert len(opened) == 1
+    monkeypatch.setattr("socket.create_connection", recording)
+    with FakeUsher(clock=clock, heartbeat_seconds=heartbeat) as server, server.seat() as seat:
+        for _ in range(3):
+            seat.refresh()
+        assert (len(server.requests), len(opened)) == (4, connections)
+        eventually(lambda: (opened[-1].fileno() == -1) == (heartbeat > 60))
+
+
+class SlowNames:
+    """A name server that finds every name on this machine, but answers only while `is_answering` is set."""
+
+    def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
+        self.asked: List[str] = []
+        self.is_answering, resolve = threading.Event(), socket.getaddrinfo
+
+        def slowly(host: str, *more: Any) -> Any:
+            self.asked.append(host)
+            assert self.is_answering.wait(DEADLINE_SECONDS), "the start has waited for the name server"
+            return resolve("127.0.0.1", *more)
+
+        monkeypatch.setattr("socket.getaddrinfo", slowly)
+
+
+def test_a_start_with_a_stored_token_does_not_wait_for_the_name_server(
+    server: FakeUsher, clock: ManualClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    earlier = server.seat().acquire()
+    with server.cut_off():
+        earlier.release(timeout=0.001)
+    names = SlowNames(monkeypatch)
+    urls = [server.url.replace("127.0.0.1", f"{name}.example") for name in "abc"]
+    with server.seat(url=urls, timeout=0.05) as seat:
+        assert (seat.state, names.asked) == (State.DEGRADED, ["a.example", "b.example", "c.example"])
+        names.is_answering.set()
+        seat.refresh()
+        assert (state_of(seat), len(names.asked)) == (State.ACTIVE, 3), "a late lookup serves the next attempt"
+
+
+def test_a_start_with_nothing_stored_waits_for_the_name_server(
+    server: FakeUsher, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    names = SlowNames(monkeypatch)
+    threading.Timer(1.2, names.is_answering.set).start()
+    with server.seat(url=server.url.replace("127.0.0.1", "a.example"), timeout=1, acquire_timeout=0.001) as seat:
+        assert seat.state is State.ACTIVE
 
 
 def test_a_closed_connection_is_replaced(clock: ManualClock) -> None:

@@ -6,6 +6,7 @@ import signal
 import subprocess
 import sys
 import time
+from pathlib import Path
 
 import pytest
 from usher_client.testing import FakeUsher, eventually
@@ -46,6 +47,19 @@ def test_without_a_root_no_permit_is_asked_for():
     with FakeUsher() as server:
         run(server, verified=False)
     assert not {"usher-protocol", "usher-hardware"} & set(server.requests[0].headers)
+
+
+def test_a_slow_name_server_delays_only_a_start_that_has_nothing_stored(tmp_path):
+    library = tmp_path / "slow_names.so"
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("slow_names.c")], check=True)
+    with FakeUsher(offline_start=True) as server:
+        urls = ",".join(server.url.replace("127.0.0.1", f"{name}.example") for name in "ab")
+        slow = {"USHER_URL": urls, "LD_PRELOAD": str(library)}
+        assert run(server, **slow, LOOKUP_SECONDS="2").stdout, "the command has run"
+        calls = len(server.requests)
+        # A start that waits for these lookups exceeds the time limit of `run`.
+        assert run(server, **slow, LOOKUP_SECONDS="600").stdout, "the command has run"
+        assert len(server.requests) == calls
 
 
 def test_a_command_that_is_too_new_does_not_start(server):

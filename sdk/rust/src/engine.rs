@@ -279,6 +279,7 @@ impl Engine {
 
     fn sleep(&mut self) -> Vec<Action> {
         let (refreshed, now) = (self.refreshing.take(), self.shared.clock.now());
+        self.exchange.transport.pause(self.protocol.call_in(&now));
         self.publish(|progress| {
             progress.announce_terms(&now);
             progress.refreshes.answer(refreshed, progress.standing.failure());
@@ -384,7 +385,10 @@ impl Engine {
         let shared = &self.shared;
         let may_send = |socket: &TcpStream| shared.progress().may_send(&call.request, socket);
         let sent = shared.clock.now();
+        let has_permit = self.start.spare.is_some() && shared.progress().started.is_none();
+        self.exchange.transport.has_spare = has_permit || self.protocol.can_start_offline(&sent);
         let reply = self.exchange.make(call, &may_send);
+        self.exchange.transport.has_spare = false;
         shared.progress().heartbeat = None;
         match reply {
             Reply::Session(outcome) => self.protocol.answered(call, &sent, &shared.clock.now(), outcome),

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import json
 import runpy
+from collections.abc import Callable
 from urllib.parse import urlsplit
 
 import pytest
 from usher_client.testing import FakeUsher
-from usher_kit import REPOSITORY, require_isolation, until
+from usher_kit import REPOSITORY, Cable, require_isolation, until
 
 from .conftest import Serve
 from .machine import BEAT, Machine, bodies
 from .program import Sdk
+from .vendor import Vendor
 
 Proxy = runpy.run_path(str(REPOSITORY / "sdk/python/tests/proxy.py"))["Proxy"]
 
@@ -27,6 +29,27 @@ def test_a_failover_does_not_change_the_state(sdk: Sdk, machine: Machine, serve:
     machine.beat(program)
     assert [request.node for request in server.requests[-2:]] == [2, 2]
     assert (program.events(1), program.do("event", 0)) == (["active"], {})
+
+
+@pytest.mark.parametrize("sell", [Vendor.sell, Vendor.sell_activations], ids=["session", "permit"])
+def test_no_connection_stays_open_for_a_call_that_is_minutes_away(
+    sdk: Sdk, machine: Machine, vendor: Vendor, sell: Callable[[Vendor, Machine], object]
+) -> None:
+    sell(vendor, machine)
+    cable = Cable(vendor.cluster.urls[0])
+    program = machine.run(sdk, url=cable.url).acquire()
+    until(lambda: cable.connections == 0, "the client closes its connection")
+    assert program.state() == "active"
+
+
+def test_a_connection_is_kept_for_a_heartbeat_within_a_minute(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    vendor.sell(machine, "--heartbeat", "50s")
+    cable = Cable(vendor.cluster.urls[0])
+    program = machine.run(sdk, url=cable.url).acquire()
+    before = machine.clock.now().wall
+    machine.advance(56)
+    program.wait_for_contact(before + 1)
+    assert (cable.accepted, cable.connections) == (1, 1)
 
 
 def test_lost_answers_take_one_seat(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:

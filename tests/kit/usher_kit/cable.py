@@ -16,9 +16,15 @@ class Cable:
         self._listener = socket.create_server(("127.0.0.1", 0))
         self._open: set[socket.socket] = set()
         self._cut = False
+        self.accepted = 0
         self._guard = threading.Lock()
         self.url = f"http://127.0.0.1:{self._listener.getsockname()[1]}"
         threading.Thread(target=self._accept, daemon=True).start()
+
+    @property
+    def connections(self) -> int:
+        """How many are open."""
+        return len(self._open) // 2
 
     def cut(self) -> None:
         with self._guard:
@@ -34,6 +40,7 @@ class Cable:
     def _accept(self) -> None:
         while True:
             client, _ = self._listener.accept()
+            self.accepted += 1
             try:
                 server = socket.create_connection(self._target)
             except OSError:

@@ -138,7 +138,7 @@ class Checks:
         if not can_start or (self._keys.is_kept and self._keys.is_argument):
             # A start that is refused has seen the time too.
             self._held = self._files.update(held, self._counted)
-            error = self._check(is_awaited=True, has_spare=can_start or self._other() is not None)
+            error = self._check(is_awaited=True, has_spare=can_start or self.has_spare)
             may_acquire = not isinstance(error, (LicenseRevoked, *_STOPS))
             if can_start and error and not (isinstance(error, (*_ENDS, *_STOPS)) or is_activation_lost(error)):
                 log.warning("The license key could not be checked. The earlier activation of this computer is used")
@@ -150,6 +150,11 @@ class Checks:
                 raise after_check(self._why_not(), error) from error
         self._begin()
         return True
+
+    @property
+    def has_spare(self) -> bool:
+        """Whether the permit of another key can start the application."""
+        return self._other() is not None
 
     def _other(self) -> Optional[HeldPermit]:
         return next((held for held in self._choice.others if held.can_start(self._clock.now(), self._released)), None)

@@ -59,6 +59,8 @@ from ._use import Use
 
 # While another process owns the state file, this one tries to take it over this often.
 TAKE_OVER_SECONDS = 2.0
+# A connection is kept only for a call that follows within this time. An idle one takes memory of the server.
+KEEP_CONNECTION_SECONDS = 60.0
 _LEVELS = {
     State.IDLE: logging.INFO,
     State.ACTIVE: logging.INFO,
@@ -314,6 +316,8 @@ class Engine:
                 self._answer(refreshes, seat.reason if seat.failing or seat.is_refused else None)
             if self._is_over():
                 return
+            if self.protocol.call_in(self._clock.now()) > KEEP_CONNECTION_SECONDS and not self._must_release():
+                self._exchange.close()
             with self._wake:
                 now, refreshes = self._clock.now(), 0
                 wait = self.protocol.wake_in(now)
@@ -362,7 +366,8 @@ class Engine:
             # ForgetBeforeRelease: otherwise the seat would be free, and its token could still be used offline.
             unsent = Missed(UsherError("The stored token cannot be deleted."), maybe_sent=False)
             return self.protocol.answered(call, sent, sent, unsent)
-        outcome = self._exchange.make(call, may_send)
+        has_spare = not self.started.done() and (self.protocol.can_start_offline(sent) or self._checks.has_spare)
+        outcome = self._exchange.make(call, may_send, has_spare=has_spare)
         with self._wake:
             self._is_polling = False
         log.debug("%s at server %d: %s", call.kind.value, call.url, type(outcome).__name__)

@@ -82,10 +82,15 @@ class Exchange:
         self._verifier = verifier
         self._clock = clock
         self._nonce = ""
+        self._has_spare = False
         self._ids = _RequestIds("")
 
-    def make(self, call: Call, may_send: Callable[[], bool]) -> Union[Outcome, Permitted]:
-        """Send `call` and judge the answer. Never raises: the heartbeats must continue."""
+    def make(self, call: Call, may_send: Callable[[], bool], *, has_spare: bool = False) -> Union[Outcome, Permitted]:
+        """Send `call` and judge the answer. Never raises: the heartbeats must continue.
+
+        `has_spare` says that the application waits, although it can start without the answer.
+        """
+        self._has_spare = has_spare
         try:
             return self._acquired(call, may_send) if call.kind is Kind.ACQUIRE else self._made(call, may_send, None)
         except (ConfigurationError, ConnectionFailed) as error:
@@ -120,7 +125,9 @@ class Exchange:
         if call.may_wait:
             headers["Usher-Wait"] = "true"
         try:
-            response = self._transport.call(call.url, _METHODS[call.kind], path, body, call.timeout, may_send, headers)
+            response = self._transport.call(
+                call.url, _METHODS[call.kind], path, body, call.timeout, may_send, headers, has_spare=self._has_spare
+            )
         except CallFailed as failed:
             return Missed(failed.error, failed.maybe_sent)
         return self._judge(call, response)
@@ -130,7 +137,7 @@ class Exchange:
         self._transport.interrupt()
 
     def close(self) -> None:
-        """Close the kept connections."""
+        """Close all connections. A later call opens a new one."""
         self._transport.close()
 
     def _body(self, call: Call, user_token: Optional[str]) -> Dict[str, Any]:

@@ -1,4 +1,4 @@
-"""HTTP with the standard library: one connection is kept per server.
+"""HTTP with the standard library: one connection is kept per server, until `close`.
 
 A failure says whether the request may have reached the server: an acquire must then be repeated under the same id.
 Redirects are not followed: a license key is sent only to the address that was configured.
@@ -12,10 +12,11 @@ import selectors
 import socket
 import time
 from dataclasses import replace
-from typing import Callable, Dict, Mapping, Optional, Sequence, Set
+from typing import Callable, Dict, Mapping, Optional, Sequence, Set, Tuple
 from urllib.parse import urljoin, urlsplit
 
 from ._address import Server
+from ._connecting import Connect, Connecting
 from ._errors import ConfigurationError, ConnectionFailed, UsherError, unreached
 from ._frozen import frozen
 from ._log import log
@@ -48,6 +49,15 @@ class Response:
     location: Optional[str] = None
 
 
+@frozen
+class _Request:
+    method: str
+    path: str
+    body: Optional[bytes]
+    headers: Mapping[str, str]
+    may_send: Optional[Callable[[], bool]]
+
+
 class CallFailed(Exception):
     """There was no answer. `maybe_sent` says whether the server may have received the request."""
 
@@ -67,6 +77,7 @@ class Transport:
         self._authorities = authorities
         self._mark = mark
         self._kept: Dict[int, http.client.HTTPConnection] = {}
+        self._connecting = Connecting()
         # The servers whose last failure will not end without a person's help.
         self._hopeless: Set[int] = set()
         self._last_receiver: Optional[Receiver] = None
@@ -91,8 +102,13 @@ class Transport:
         timeout: float,
         may_send: Optional[Callable[[], bool]] = None,
         headers: Optional[Mapping[str, str]] = None,
+        *,
+        has_spare: bool = False,
     ) -> Response:
         """Send one request and return its answer. `may_send` is called just before the first byte is sent.
+
+        `has_spare` says that the application waits, although it can start without the answer. Only then does `timeout`
+        include the lookup of the name and the system's check of the certificate.
 
         If usher answers that there is nothing at the URL's path, its last part is left out: people copy a page's
         address, which begins with the base path.
@@ -100,7 +116,9 @@ class Transport:
         server = self._servers[index]
         self._hopeless.discard(index)
         try:
-            response = self._call(index, method, path, body, timeout, may_send, headers or {})
+            response = self._call(
+                index, _Request(method, path, body, headers or {}, may_send), timeout, has_spare=has_spare
+            )
             if response.status in _REDIRECTS and response.location:
                 raise CallFailed(_redirected(server, path, response), maybe_sent=True)
         except CallFailed as failed:
@@ -112,82 +130,81 @@ class Transport:
             return response
         self._servers[index] = replace(server, path=server.path.rpartition("/")[0])
         log.warning("There is no license server at %s: using %s", server, self._servers[index])
-        return self.call(index, method, path, body, timeout, may_send, headers)
+        return self.call(index, method, path, body, timeout, may_send, headers, has_spare=has_spare)
 
-    def _call(
-        self,
-        index: int,
-        method: str,
-        path: str,
-        body: Optional[bytes],
-        timeout: float,
-        may_send: Optional[Callable[[], bool]],
-        headers: Mapping[str, str],
-    ) -> Response:
+    def _call(self, index: int, request: _Request, timeout: float, *, has_spare: bool) -> Response:
         deadline = time.monotonic() + timeout
         kept = self._kept.pop(index, None)
-        if kept is None or _is_dropped(kept):
-            return self._exchange(
-                index, self._connect(index, deadline), method, path, body, deadline, may_send, headers
-            )
+        earlier = self._connecting.take_finished(index) if kept is None or _is_dropped(kept) else kept
+        if earlier is None:
+            return self._exchange(index, request, *self._connect(index, deadline, has_spare=has_spare))
         try:
-            return self._exchange(index, kept, method, path, body, deadline, may_send, headers)
+            return self._exchange(index, request, earlier, deadline)
         except CallFailed as failed:
-            # The server may have closed the kept connection at this moment: try a new one.
+            # The server may have closed the earlier connection at this moment: try a new one.
             if not isinstance(failed.__cause__, _DROPPED):
                 raise
         try:
-            return self._exchange(
-                index, self._connect(index, deadline), method, path, body, deadline, may_send, headers
-            )
+            return self._exchange(index, request, *self._connect(index, deadline, has_spare=has_spare))
         except CallFailed as failed:
             # The server may have received the first attempt, whatever happened to the second.
             raise CallFailed(failed.error, maybe_sent=True) from failed
 
-    def _connect(self, index: int, deadline: float) -> http.client.HTTPConnection:
-        server, proxy = self._servers[index], None
+    def _connect(self, index: int, deadline: float, *, has_spare: bool) -> Tuple[http.client.HTTPConnection, float]:
+        """Return a new connection, and the deadline for its first answer."""
+        server, seconds = self._servers[index], max(deadline - time.monotonic(), 0.05)
+        connect = self._connector(server, seconds)
+        if not has_spare:
+            return self._connecting.wait(index, connect), time.monotonic() + seconds
+        connection = self._connecting.within(index, connect, seconds)
+        if connection is None:
+            raise CallFailed(self._explain(server, str(server), socket.timeout()), maybe_sent=False)
+        return connection, deadline
+
+    def _connector(self, server: Server, timeout: float) -> Connect:
+        """Read the CAs, and return a function for the steps that use the network. It can run on any thread."""
         try:
             load()
+            tls = self._authorities.context() if server.scheme == "https" else None
         except (ImportError, OSError) as error:
             raise CallFailed(unreached(f"{server} cannot be called: {error}."), maybe_sent=False) from error
-        try:
-            proxy = proxy_for(server)
-            tls = self._authorities.context() if server.scheme == "https" else None
-            try:
-                return _open(server, proxy, tls, max(deadline - time.monotonic(), 0.05))
-            except ssl.SSLCertVerificationError:
-                if not self._authorities.switch():
-                    raise
-                return _open(server, proxy, self._authorities.context(), max(deadline - time.monotonic(), 0.05))
         except UsherError as error:
             raise CallFailed(error, maybe_sent=False) from error
-        except Exception as error:
-            failure = self._explain(server, f"{server} through the proxy {proxy}" if proxy else str(server), error)
-            unused = None if proxy or isinstance(error, ssl.SSLError) else unused_setting(server)
-            failure.remedy = unused or failure.remedy
-            raise CallFailed(failure, maybe_sent=False) from error
+
+        def connect() -> http.client.HTTPConnection:
+            proxy = None
+            try:
+                proxy = proxy_for(server)
+                try:
+                    return _open(server, proxy, tls, timeout)
+                except ssl.SSLCertVerificationError:
+                    if not self._authorities.switch():
+                        raise
+                    return _open(server, proxy, self._authorities.context(), timeout)
+            except UsherError as error:
+                raise CallFailed(error, maybe_sent=False) from error
+            except Exception as error:
+                target = f"{server} through the proxy {proxy}" if proxy else str(server)
+                failure = self._explain(server, target, error)
+                unused = None if proxy or isinstance(error, ssl.SSLError) else unused_setting(server)
+                failure.remedy = unused or failure.remedy
+                raise CallFailed(failure, maybe_sent=False) from error
+
+        return connect
 
     def _exchange(
-        self,
-        index: int,
-        connection: http.client.HTTPConnection,
-        method: str,
-        path: str,
-        body: Optional[bytes],
-        deadline: float,
-        may_send: Optional[Callable[[], bool]],
-        headers: Mapping[str, str],
+        self, index: int, request: _Request, connection: http.client.HTTPConnection, deadline: float
     ) -> Response:
         server = self._servers[index]
         receiver = self._last_receiver = Receiver(connection.sock, deadline)
-        if may_send is not None and not may_send():
+        if request.may_send is not None and not request.may_send():
             connection.close()
             raise CallFailed(ConnectionFailed("The call was cancelled before it was sent."), maybe_sent=False)
         try:
             _set_deadline(connection, deadline)
             proxy = proxy_for(server) if server.scheme == "http" else None
-            target = (server.origin if proxy else "") + server.path + path
-            connection.request(method, target, body, {**self._headers(proxy), **headers})
+            target = (server.origin if proxy else "") + server.path + request.path
+            connection.request(request.method, target, request.body, {**self._headers(proxy), **request.headers})
             # Reading a whole line would fail first if the server resets the connection after its alert.
             if server.scheme == "http" and receiver.peek(len(_TLS_ALERT)) == _TLS_ALERT:
                 raise _speaks_tls(server)
@@ -231,7 +248,8 @@ class Transport:
             self._last_receiver.interrupt()
 
     def close(self) -> None:
-        """Close the kept connections."""
+        """Close all connections. A later call opens a new one."""
+        self._connecting.abandon()
         while self._kept:
             self._kept.popitem()[1].close()
 

@@ -93,7 +93,7 @@ class PermitCalls:
                 is_brief = is_awaited and (left or has_spare)
                 timeout = min(self._pace.timeout, PASS_OVER_SECONDS) if is_brief else self._pace.timeout
                 try:
-                    return read(self._call(call, body, headers, timeout), sent)
+                    return read(self._call(call, body, headers, timeout, has_spare=has_spare), sent)
                 except UsherError as error:
                     if isinstance(error, Refused):
                         raise
@@ -105,12 +105,12 @@ class PermitCalls:
             self._transport.close()
 
     def _call(
-        self, call: str, body: Mapping[str, object], headers: Mapping[str, str], timeout: float
+        self, call: str, body: Mapping[str, object], headers: Mapping[str, str], timeout: float, *, has_spare: bool
     ) -> Mapping[str, Any]:
         path = f"/api/v1/activations/{call}"
         try:
             response = self._transport.call(
-                self._first, "POST", path, json.dumps(body).encode(), timeout, None, headers
+                self._first, "POST", path, json.dumps(body).encode(), timeout, None, headers, has_spare=has_spare
             )
         except CallFailed as failed:
             raise failed.error from failed

@@ -1,7 +1,7 @@
 //! One connection: a socket with a deadline, TLS if wanted, and one request at a time. `ureq-proto` does the HTTP.
 
 use std::io::{self, ErrorKind, Read, Write};
-use std::net::{TcpStream, ToSocketAddrs};
+use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -111,12 +111,12 @@ fn invalid(error: impl std::fmt::Display) -> io::Error {
 
 impl Connection {
     /// Tries each address of the host. One that does not answer gets half of the time if there are others.
-    pub(super) fn open(host: &str, port: u16, deadline: Instant) -> io::Result<Self> {
-        let mut addresses = (host, port).to_socket_addrs()?.peekable();
+    pub(super) fn open(addresses: &[SocketAddr], deadline: Instant) -> io::Result<Self> {
+        let mut addresses = addresses.iter().peekable();
         let mut failure = io::Error::other("the name has no address");
         while let Some(address) = addresses.next() {
             let share = if addresses.peek().is_some() { 2 } else { 1 };
-            match TcpStream::connect_timeout(&address, left(deadline)? / share) {
+            match TcpStream::connect_timeout(address, left(deadline)? / share) {
                 Ok(stream) => {
                     stream.set_nodelay(true)?;
                     return Ok(Self {

@@ -3,7 +3,9 @@
 //! A failure says whether the request may have reached the server: an acquire must then be repeated under the same id.
 //! Redirects are not followed: a license key is sent only to the address that was configured.
 
+mod checks;
 mod connection;
+mod dial;
 mod proxy;
 mod server;
 mod tls;
@@ -18,6 +20,7 @@ use ureq_proto::http::{Method, Request};
 
 use self::connection::Connection;
 pub(crate) use self::connection::Response;
+use self::dial::{Dial, Failure, Late};
 pub(crate) use self::proxy::Route;
 pub(crate) use self::server::Server;
 use self::tls::Tls;
@@ -26,6 +29,9 @@ use crate::protocol::Missed;
 use crate::variables::Variables;
 
 pub(crate) const USER_AGENT: &str = concat!("usher-client-rust/", env!("CARGO_PKG_VERSION"));
+
+/// A connection is kept only for a call that follows within this time. An idle one takes memory of the server.
+const KEEP_CONNECTION_SECONDS: f64 = 60.0;
 
 /// One request.
 pub(crate) struct Sending<'a> {
@@ -55,9 +61,13 @@ pub(crate) struct Transport {
     pub(crate) servers: Vec<Server>,
     /// The machine mark.
     pub(crate) mark: Option<String>,
+    /// Whether the application waits for the calls, although it can start without their answer. Only then does a timeout
+    /// include the lookup of the name and the system's check of the certificate.
+    pub(crate) has_spare: bool,
     /// The server with which a `round` begins.
     first: usize,
     kept: Vec<Option<Connection>>,
+    late: Vec<Late>,
     env: Variables,
     tls: Tls,
 }
@@ -66,11 +76,21 @@ impl Transport {
     pub(crate) fn new(servers: Vec<Server>, ca_file: Option<PathBuf>, ca: Option<String>, env: Variables) -> Self {
         Self {
             kept: servers.iter().map(|_| None).collect(),
+            late: servers.iter().map(|_| Late::default()).collect(),
             servers,
             mark: None,
+            has_spare: false,
             first: 0,
             tls: Tls::new(ca_file, ca, &env),
             env,
+        }
+    }
+
+    /// Closes all connections if the next call is far away.
+    pub(crate) fn pause(&mut self, next_call_seconds: f64) {
+        if next_call_seconds > KEEP_CONNECTION_SECONDS {
+            self.kept.fill_with(|| None);
+            self.late.fill_with(Late::default);
         }
     }
 
@@ -92,9 +112,9 @@ impl Transport {
     /// Sends one request and returns its answer. If usher answers that there is nothing at the URL's path, its last part
     /// is left out: people copy a page's address, which begins with the base path.
     pub(crate) fn call(&mut self, index: usize, sending: &Sending<'_>) -> Result<Response, Missed> {
-        let deadline = Instant::now() + sending.timeout;
+        let mut deadline = Instant::now() + sending.timeout;
         loop {
-            let response = self.call_once(index, sending, deadline)?;
+            let response = self.call_once(index, sending, &mut deadline)?;
             let is_missing = response.status == 404 && response.json["code"] == "INVALID_REQUEST";
             match self.servers[index].path.rfind('/') {
                 Some(last) if is_missing => self.servers[index].path.truncate(last),
@@ -160,11 +180,12 @@ impl Transport {
         error.with_status(status)
     }
 
-    fn call_once(&mut self, index: usize, sending: &Sending<'_>, deadline: Instant) -> Result<Response, Missed> {
+    fn call_once(&mut self, index: usize, sending: &Sending<'_>, deadline: &mut Instant) -> Result<Response, Missed> {
         let mut maybe_sent = false;
         let route = self.route(index).map_err(|error| Missed::new(error, false))?;
         loop {
             let kept = self.kept[index].take().filter(Connection::is_open);
+            let kept = kept.or_else(|| self.late[index].take_finished());
             let is_reused = kept.is_some();
             let connected = kept.map_or_else(|| self.connect(index, &route, deadline), Ok);
             let mut connection = connected.map_err(|error| Missed::new(error, maybe_sent))?;
@@ -175,7 +196,7 @@ impl Transport {
                 ));
             }
             maybe_sent = true;
-            match self.exchange(index, &mut connection, &route, sending, deadline) {
+            match self.exchange(index, &mut connection, &route, sending, *deadline) {
                 Ok(response) => {
                     self.kept[index] = response.is_reusable.then_some(connection);
                     return Ok(response);
@@ -187,24 +208,24 @@ impl Transport {
         }
     }
 
-    fn connect(&mut self, index: usize, route: &Route, deadline: Instant) -> Result<Connection, Error> {
-        let server = self.servers[index].clone();
-        let config = server.is_https.then(|| self.tls.config()).transpose()?;
-        let explain = |error: io::Error| self.explain(index, route, &error);
-        let (host, port) = route
-            .proxy
-            .as_ref()
-            .map_or((&server.host, server.port), |proxy| (&proxy.host, proxy.port));
-        let mut connection = Connection::open(host, port, deadline).map_err(explain)?;
-        let Some(config) = config else { return Ok(connection) };
-        if let Some(proxy) = &route.proxy {
-            let request = proxy.authorized(Request::connect(server.authority()));
-            let answer = connection.exchange(request, None, false, deadline).map_err(explain)?;
-            if answer.status != 200 {
-                return Err(proxy::refusal(&route.describe(&server), &answer));
-            }
-        }
-        connection.secure(config, &server.host).map_err(explain)
+    /// Unless the application has a spare, the time that connecting takes moves the deadline.
+    fn connect(&mut self, index: usize, route: &Route, deadline: &mut Instant) -> Result<Connection, Error> {
+        let (server, timeout) = (&self.servers[index], deadline.saturating_duration_since(Instant::now()));
+        let dial = Dial {
+            server: server.clone(),
+            proxy: route.proxy.clone(),
+            tls: server.is_https.then(|| self.tls.config()).transpose()?,
+            timeout,
+        };
+        let connected = if self.has_spare {
+            self.late[index].within_timeout(dial)
+        } else {
+            (self.late[index].wait(&dial)).inspect(|_| *deadline = Instant::now() + timeout)
+        };
+        connected.map_err(|failure| match failure {
+            Failure::Io(error) => self.explain(index, route, &error),
+            Failure::Proxy(answer) => proxy::refusal(&route.describe(server), &answer),
+        })
     }
 
     fn exchange(

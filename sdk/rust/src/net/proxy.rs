@@ -24,6 +24,7 @@ pub(crate) struct Route {
     pub(super) ignores_script: bool,
 }
 
+#[derive(Clone)]
 pub(super) struct Proxy {
     pub(super) host: String,
     pub(super) port: u16,

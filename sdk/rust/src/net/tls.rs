@@ -13,6 +13,7 @@ use rustls::server::ParsedCertificate;
 use rustls::{CertificateError, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
 use rustls_platform_verifier::Verifier;
 
+use super::checks::Checks;
 use crate::error::Error;
 use crate::system::is_forked_on_macos;
 use crate::variables::Variables;
@@ -36,7 +37,14 @@ pub(super) struct Tls {
     additions: Vec<PathBuf>,
     /// The CA of the product file, in PEM. It is trusted in addition too.
     ca: Option<String>,
-    config: Option<Arc<ClientConfig>>,
+    config: Option<Config>,
+}
+
+/// The settings for handshakes, and their verifier.
+#[derive(Clone)]
+pub(super) struct Config {
+    pub(super) client: Arc<ClientConfig>,
+    pub(super) checks: Arc<Checks>,
 }
 
 impl Tls {
@@ -55,16 +63,16 @@ impl Tls {
     }
 
     /// Reads the certificates when they are first needed.
-    pub(super) fn config(&mut self) -> Result<Arc<ClientConfig>, Error> {
+    pub(super) fn config(&mut self) -> Result<Config, Error> {
         if let Some(config) = &self.config {
             return Ok(config.clone());
         }
         let builder = ClientConfig::builder_with_provider(provider()).with_safe_default_protocol_versions();
         let builder = builder.expect("both providers have the default versions").dangerous();
-        let config = builder
-            .with_custom_certificate_verifier(self.verifier()?)
-            .with_no_client_auth();
-        Ok(self.config.insert(Arc::new(config)).clone())
+        let checks = Arc::new(Checks::new(self.verifier()?));
+        let builder = builder.with_custom_certificate_verifier(checks.clone());
+        let client = Arc::new(builder.with_no_client_auth());
+        Ok(self.config.insert(Config { client, checks }).clone())
     }
 
     fn verifier(&self) -> Result<Arc<dyn ServerCertVerifier>, Error> {

@@ -265,6 +265,20 @@ impl Protocol {
         }
         waits.into_iter().reduce(f64::min).map(|wait| wait.max(0.0))
     }
+
+    /// The seconds until the next call; infinite if none is planned.
+    pub(crate) fn call_in(&self, now: &Reading) -> f64 {
+        self.due.map_or(f64::INFINITY, |due| due - now.boot)
+    }
+
+    /// Whether a start is under way that falls back on its stored token if no server answers.
+    pub(crate) fn can_start_offline(&self, now: &Reading) -> bool {
+        let stored = || Standing {
+            is_failing: true,
+            ..Standing::of(Phase::Holding, self.kept.token.clone(), None)
+        };
+        self.standing.phase == Phase::Starting && !self.waiting.is_on && stored().state(now).is_entitled()
+    }
 }
 
 /// The steps.

@@ -160,6 +160,15 @@ class Protocol(Answers):
                 waits.append(self._saved + SAVE_SECONDS - now.boot)
         return max(min(waits), 0.0) if waits else None
 
+    def call_in(self, now: Reading) -> float:
+        """Return the seconds until the next call; infinite if none is planned."""
+        return float("inf") if self._due is None else self._due - now.boot
+
+    def can_start_offline(self, now: Reading) -> bool:
+        """Return whether a start is under way that falls back on its stored token if no server answers."""
+        stored = Standing(Phase.HOLDING, self._kept.allowance, self._kept.mark, failing=True)
+        return self.standing.phase is Phase.STARTING and self._waiting is None and stored.state(now).entitled
+
     def _count(self, loan: HeldLoan, now: Reading) -> CheckLoan:
         self._saved = now.boot
         return CheckLoan(replace(loan, mark=loan.mark.advanced(now).covering(UNSAVED_SECONDS)))

@@ -127,9 +127,10 @@ impl Keeper {
         let _ = self.sync(&shared.clock);
         if can_start || start.spare.is_some() {
             self.timeout = start.timeout.min(SPARE_AFTER_SECONDS);
+            exchange.transport.has_spare = true;
         }
         let result = self.round(exchange, shared, PASS_OVER_SECONDS);
-        self.timeout = start.timeout;
+        (self.timeout, exchange.transport.has_spare) = (start.timeout, false);
         let (error, may_acquire) = match result {
             Err(Failure::Ended(error)) => {
                 let has_key = !self.has_forgotten_key || self.source != KeySource::Kept;
@@ -196,6 +197,7 @@ impl Keeper {
             } else if is_last {
                 return Ok(());
             } else {
+                exchange.transport.pause(self.check_in(&now));
                 let due = self.check_in(&now).min(self.sync_age - self.held.age(&now));
                 shared.progress().standing.permit = Some(self.held.clone());
                 let has_work = |progress: &Progress| is_closing(progress) || progress.refreshes.wanted().is_some();

@@ -1,0 +1,71 @@
+"""Bounds the wait for a new connection.
+
+No timeout interrupts the lookup of a name, or the system's check of a certificate. A start that can do without the
+server therefore connects on another thread. If that takes too long, it goes on, and serves the next attempt.
+"""
+
+from __future__ import annotations
+
+import threading
+from concurrent.futures import Future, wait
+from typing import Callable, Dict, Optional
+
+from ._network import http
+
+# With this margin, a socket's own timeout comes first. Its error says more.
+_MARGIN_SECONDS = 0.1
+
+Connect = Callable[[], "http.client.HTTPConnection"]
+
+
+class Connecting:
+    """The connections that have outlasted their attempt, by the index of their server. Belongs to one thread."""
+
+    def __init__(self) -> None:
+        self._late: Dict[int, Future[http.client.HTTPConnection]] = {}
+
+    def take_finished(self, index: int) -> Optional[http.client.HTTPConnection]:
+        """Return a connection that was made after its attempt. A failure of that time is forgotten."""
+        if index not in self._late or not self._late[index].done():
+            return None
+        finished = self._late.pop(index)
+        return None if finished.exception() else finished.result()
+
+    def wait(self, index: int, connect: Connect) -> http.client.HTTPConnection:
+        """Return a new connection, however long it takes."""
+        late = self._late.pop(index, None)
+        return connect() if late is None else late.result()
+
+    def within(self, index: int, connect: Connect, seconds: float) -> Optional[http.client.HTTPConnection]:
+        """Return a new connection, or None if it takes longer."""
+        if index not in self._late:
+            self._late[index] = _in_background(connect)
+        is_done = wait([self._late[index]], seconds + _MARGIN_SECONDS).done
+        return self._late.pop(index).result() if is_done else None
+
+    def abandon(self) -> None:
+        """Close each connection as soon as it is made."""
+        while self._late:
+            self._late.popitem()[1].add_done_callback(_close)
+
+
+def _close(finished: Future[http.client.HTTPConnection]) -> None:
+    if finished.exception() is None:
+        finished.result().close()
+
+
+def _in_background(connect: Connect) -> Future[http.client.HTTPConnection]:
+    result: Future[http.client.HTTPConnection] = Future()
+
+    def run() -> None:
+        try:
+            result.set_result(connect())
+        except Exception as error:  # noqa: BLE001 - the attempt that takes the result raises it
+            result.set_exception(error)
+
+    try:
+        threading.Thread(target=run, name="usher-connect", daemon=True).start()
+    except RuntimeError:
+        # The process may have no further thread.
+        run()
+    return result
