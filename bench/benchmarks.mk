@@ -44,6 +44,9 @@ bench-permits: measured-binary ## Measure checks of permits with a million activ
 bench-many: measured-binary ## Benchmark a million live sessions: SESSIONS=n EXPIRING=n BEAT_SECONDS=n BEFORE="other builds" OUT=file (12 minutes each)
 	$(PYTHON) bench/many.py $(MEASURED) $(call options,sessions=SESSIONS ends=EXPIRING seconds=BEAT_SECONDS before=BEFORE out=OUT)
 
+bench-applications: measured-binary ## Find how many running applications three nodes carry, also in a failover and after an outage: COUNT=n ONLY=part BEFORE=path OUT=file
+	$(PYTHON) bench/applications.py $(MEASURED) $(call options,applications=COUNT only=ONLY before=BEFORE out=OUT)
+
 bench-scale: measured-binary ## Benchmark lists and usage figures of a large cluster: LICENSES=n SESSIONS=n DAYS=n ROUNDS=n KEEP=dir OUT=file (10 minutes)
 	$(PYTHON) bench/scale.py $(MEASURED) $(call options,licenses=LICENSES sessions=SESSIONS days=DAYS rounds=ROUNDS keep=KEEP out=OUT)
 
@@ -64,8 +67,8 @@ bench-heaviest: measured-binary ## Repeat a customer's heaviest calls on a node 
 	unshare --mount sh -c 'mount -t tmpfs -o size=1000m usher $(TARGET)/small-disk && TMPDIR=$(TARGET)/small-disk \
 		$(PYTHON) bench/heaviest.py $(MEASURED) $(if $(ONLY),--only $(ONLY))'
 
-flood: $(KIT) server ## Check with short floods and small budgets that one customer cannot harm another
-	$(PYTEST) bench/test_flood.py bench/test_heaviest.py
+flood: $(KIT) server ## Check with short floods and small limits that one customer, or many idle connections, cannot harm another
+	$(PYTEST) bench/test_flood.py bench/test_heaviest.py bench/test_applications.py
 
 bench-pools: network-namespace measured-binary ## Share 64 cores among 500 jobs while leaders are killed, and measure the queue: COUNT=jobs ROUNDS=n BINARY=path OUT=picture.svg
 	$(ISOLATED) $(PYTHON) -m tests.pools.jobs $(MEASURED) $(call options,jobs=COUNT picture=OUT)

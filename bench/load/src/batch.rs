@@ -11,8 +11,9 @@ use tokio::time::{Instant, sleep};
 
 use crate::call::Kind;
 use crate::client::code_of;
-use crate::connection::{Nodes, Wire};
+use crate::connection::Wire;
 use crate::measure::Measure;
+use crate::nodes::Nodes;
 use crate::report::Report;
 use crate::resource_usage::Used;
 use crate::session_ids::SessionIds;

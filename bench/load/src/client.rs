@@ -12,8 +12,9 @@ use tokio::time::{Instant, sleep};
 
 use crate::Mix;
 use crate::call::Kind;
-use crate::connection::{Nodes, Wire};
+use crate::connection::Wire;
 use crate::measure::Measure;
+use crate::nodes::Nodes;
 use crate::span::Span;
 
 /// The pause before a repeated attempt: short enough to notice a new leader quickly, without a busy loop.
@@ -89,6 +90,19 @@ impl VirtualClient {
             expects_refusal: false,
             session: None,
             beats: 0,
+        }
+    }
+
+    /// Another client for heartbeats, which continues at the same node and counts in the same measurement.
+    pub(crate) fn split_off(&self) -> Self {
+        Self {
+            wire: self.wire.split_off(),
+            measure: Arc::clone(&self.measure),
+            license_key: String::new(),
+            hardware_id: String::new(),
+            about: None,
+            session: None,
+            ..*self
         }
     }
 

@@ -9,8 +9,8 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use crate::client::VirtualClient;
-use crate::connection::Nodes;
 use crate::measure::Measure;
+use crate::nodes::Nodes;
 use crate::report::Report;
 use crate::resource_usage::Used;
 use crate::span::Span;

@@ -1,144 +1,38 @@
-//! A virtual client's connection: HTTP/1.1 with keep-alive, to one node at a time. It uses little CPU time, because the
-//! server may run on the same machine.
+//! A virtual client's connection: HTTP/1.1, to one node at a time. It uses little CPU time, because the server may run on
+//! the same machine.
 
-use std::path::Path;
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
 use hyper::client::conn::http1::{SendRequest, handshake};
-use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HOST};
-use hyper::{HeaderMap, Method, Request, Uri};
+use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HOST, USER_AGENT};
+use hyper::{HeaderMap, Method, Request};
 use hyper_util::rt::TokioIo;
-use pasted::{Wanted, read_pem};
-use rustls::{ClientConfig, RootCertStore};
-use rustls_pki_types::pem::PemObject;
-use rustls_pki_types::{CertificateDer, ServerName};
-use tokio::net::TcpStream;
+use rustix::io::Errno;
+use tokio::net::{TcpSocket, TcpStream, lookup_host};
+use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
-/// The timeout for connecting.
+use crate::nodes::{AfterCall, Nodes};
+
+/// The timeout for making a connection that is kept.
 const CONNECT_WITHIN: Duration = Duration::from_secs(2);
 
-/// The timeout for a call.
+/// The timeout for a call, as in the SDKs.
 const ANSWER_WITHIN: Duration = Duration::from_secs(10);
 
 /// After a call to a node failed, this many answers that name it as the leader are ignored.
 const AVOID_FOR: u8 = 20;
 
-/// The measured nodes.
-#[derive(Debug)]
-pub struct Nodes {
-    all: Vec<Node>,
-    /// Whether clients move to the leader, as those of the SDK do.
-    follows_leader: bool,
-}
-
-struct Node {
-    url: String,
-    authority: String,
-    base_path: String,
-    tls: Option<(TlsConnector, ServerName<'static>)>,
-}
-
-impl std::fmt::Debug for Node {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&self.url)
-    }
-}
-
-/// Why the nodes cannot be measured.
-#[derive(Debug, thiserror::Error)]
-pub enum NodesError {
-    /// The URL is invalid.
-    #[error("{0} is not a URL of http:// or https://, a host and an optional port")]
-    Url(String),
-    /// An HTTPS URL without a certificate authority.
-    #[error("{0} uses TLS: pass the certificate authority's certificate with --cacert")]
-    NoAuthority(String),
-    /// The certificate authority's file is invalid.
-    #[error("--cacert: {path} contains no PEM certificate")]
-    Authority {
-        /// The file.
-        path: String,
-    },
-}
-
-impl Nodes {
-    /// The nodes with these URLs. `cacert` contains the trusted certificate authority.
-    pub fn new(urls: &[String], cacert: Option<&Path>) -> Result<Self, NodesError> {
-        let connector = cacert.map(trusting).transpose()?;
-        let node = |url: &String| {
-            let bad = || NodesError::Url(url.clone());
-            let uri: Uri = url.parse().map_err(|_| bad())?;
-            let (scheme, host) = (uri.scheme_str().ok_or_else(bad)?, uri.host().ok_or_else(bad)?);
-            let tls = scheme == "https";
-            let port = uri.port_u16().unwrap_or(if tls { 443 } else { 80 });
-            let bare = host.trim_start_matches('[').trim_end_matches(']');
-            let tls = match (tls, &connector) {
-                (false, _) => None,
-                (true, None) => return Err(NodesError::NoAuthority(url.clone())),
-                (true, Some(connector)) => {
-                    let name = ServerName::try_from(bare.to_owned()).map_err(|_| bad())?;
-                    Some((connector.clone(), name))
-                }
-            };
-            Ok(Node {
-                url: url.clone(),
-                authority: format!("{host}:{port}"),
-                base_path: uri.path().trim_end_matches('/').to_owned(),
-                tls,
-            })
-        };
-        Ok(Self {
-            all: urls.iter().map(node).collect::<Result<_, _>>()?,
-            follows_leader: true,
-        })
-    }
-
-    /// The same nodes, whose clients stay where they began.
-    #[must_use]
-    pub fn spread(self) -> Self {
-        Self {
-            follows_leader: false,
-            ..self
-        }
-    }
-
-    /// The number of nodes.
-    pub fn len(&self) -> usize {
-        self.all.len()
-    }
-
-    /// Whether there are none.
-    pub fn is_empty(&self) -> bool {
-        self.all.is_empty()
-    }
-
-    pub fn urls(&self) -> impl Iterator<Item = &str> {
-        self.all.iter().map(|node| node.url.as_str())
-    }
-}
-
-fn trusting(path: &Path) -> Result<TlsConnector, NodesError> {
-    let bad = || NodesError::Authority {
-        path: path.display().to_string(),
-    };
-    let text = read_pem(path, Wanted::Certificate).map_err(|_| bad())?;
-    let mut roots = RootCertStore::empty();
-    for certificate in CertificateDer::pem_slice_iter(text.as_bytes()) {
-        roots.add(certificate.map_err(|_| bad())?).map_err(|_| bad())?;
-    }
-    let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let config = ClientConfig::builder_with_provider(provider)
-        .with_safe_default_protocol_versions()
-        .expect("the provider knows TLS 1.2 and 1.3")
-        .with_root_certificates(roots)
-        .with_no_client_auth();
-    Ok(TlsConnector::from(Arc::new(config)))
-}
+/// Applications on this machine call from 127.128.0.0/12.
+const FIRST_SOURCE: Ipv4Addr = Ipv4Addr::new(127, 128, 0, 0);
+const SOURCES: u32 = 1 << 20;
 
 /// A node's answer.
 #[derive(Debug)]
@@ -153,6 +47,8 @@ pub(crate) struct Answer {
 pub(crate) enum Silence {
     /// The node does not accept connections.
     NoConnection,
+    /// This machine has no file descriptor or port left for a connection.
+    NoSocket,
     /// The connection was closed before the answer.
     Broken,
     /// The call timed out.
@@ -163,20 +59,45 @@ impl Silence {
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::NoConnection => "no connection",
+            Self::NoSocket => "the load has no free socket",
             Self::Broken => "connection broken",
             Self::Late => "no answer in time",
         }
     }
 }
 
+impl From<io::Error> for Silence {
+    fn from(error: io::Error) -> Self {
+        match Errno::from_io_error(&error) {
+            Some(Errno::MFILE | Errno::NFILE | Errno::ADDRINUSE | Errno::ADDRNOTAVAIL) => Self::NoSocket,
+            _ => Self::NoConnection,
+        }
+    }
+}
+
+/// An open connection, which is closed when this is dropped.
+struct Open {
+    sender: SendRequest<Full<Bytes>>,
+    /// Ends when the connection is closed.
+    task: JoinHandle<hyper::Result<()>>,
+}
+
+impl Open {
+    /// Holds the connection until the server closes it.
+    async fn leave(self) {
+        let _ = self.task.await;
+        drop(self.sender);
+    }
+}
+
 /// A client's connection to one of the nodes.
-#[derive(Debug)]
 pub(crate) struct Wire {
     nodes: Arc<Nodes>,
     at: usize,
     /// For each node, for how many answers it is not followed as the leader.
     avoided: Vec<u8>,
-    open: Option<SendRequest<Full<Bytes>>>,
+    open: Option<Open>,
+    tls: Option<TlsConnector>,
     authorization: Option<String>,
     /// The mark of the machine that it stands for.
     pub(crate) mark: Option<String>,
@@ -190,8 +111,22 @@ impl Wire {
             at: number % nodes.len().max(1),
             avoided: vec![0; nodes.len()],
             open: None,
+            tls: nodes.connector(),
             authorization: None,
             mark: None,
+        }
+    }
+
+    /// Another connection to the same node.
+    pub(crate) fn split_off(&self) -> Self {
+        Self {
+            nodes: Arc::clone(&self.nodes),
+            at: self.at,
+            avoided: self.avoided.clone(),
+            open: None,
+            tls: self.tls.clone(),
+            authorization: self.authorization.clone(),
+            mark: self.mark.clone(),
         }
     }
 
@@ -223,13 +158,13 @@ impl Wire {
 
     async fn exchange(&mut self, method: Method, path: &'static str, body: String) -> Result<Answer, Silence> {
         let node = &self.nodes.all[self.at];
-        let mut sender = match self.open.take() {
-            Some(sender) if !sender.is_closed() => sender,
-            _ => timeout(CONNECT_WITHIN, connect(node))
-                .await
-                .unwrap_or(Err(Silence::NoConnection))?,
+        let mut open = match self.open.take() {
+            Some(open) if !open.sender.is_closed() => open,
+            // Boxed, because a handshake takes far more memory than a call.
+            _ if self.nodes.after_call != AfterCall::Keep => Box::pin(self.connect()).await?,
+            _ => (Box::pin(timeout(CONNECT_WITHIN, self.connect())).await).unwrap_or(Err(Silence::NoConnection))?,
         };
-        sender.ready().await.map_err(|_| Silence::Broken)?;
+        open.sender.ready().await.map_err(|_| Silence::Broken)?;
         let mut request = Request::builder()
             .method(method)
             .uri([&node.base_path, path].concat())
@@ -238,13 +173,16 @@ impl Wire {
         if let Some(authorization) = &self.authorization {
             request = request.header(AUTHORIZATION, authorization.as_str());
         }
+        if let Some(sdk) = self.nodes.after_call.user_agent() {
+            request = request.header(USER_AGENT, sdk).header("usher-protocol", "2");
+        }
         if let Some(mark) = &self.mark {
             request = request.header("usher-machine", mark.as_str());
         }
         let request = request
             .body(Full::new(Bytes::from(body)))
             .map_err(|_| Silence::Broken)?;
-        let answer = sender.send_request(request).await.map_err(|_| Silence::Broken)?;
+        let answer = open.sender.send_request(request).await.map_err(|_| Silence::Broken)?;
         let status = answer.status().as_u16();
         let leader = self.leader(answer.headers());
         let body = answer
@@ -257,11 +195,27 @@ impl Wire {
         for answers in &mut self.avoided {
             *answers = answers.saturating_sub(1);
         }
-        match leader {
-            Some(leader) => self.at = leader,
-            None => self.open = Some(sender),
+        self.at = leader.unwrap_or(self.at);
+        match self.nodes.after_call {
+            AfterCall::Keep if leader.is_none() => self.open = Some(open),
+            AfterCall::Keep | AfterCall::Close => {}
+            AfterCall::Leave => drop(tokio::spawn(open.leave())),
         }
         Ok(Answer { node, status, body })
+    }
+
+    async fn connect(&self) -> Result<Open, Silence> {
+        let node = &self.nodes.all[self.at];
+        let stream = if self.nodes.after_call == AfterCall::Keep {
+            TcpStream::connect(&node.authority).await?
+        } else {
+            connect_as_application(&node.authority).await?
+        };
+        stream.set_nodelay(true)?;
+        match self.tls.as_ref().zip(node.tls_name.clone()) {
+            None => speak_http(TokioIo::new(stream)).await,
+            Some((tls, name)) => speak_http(TokioIo::new(tls.connect(name, stream).await?)).await,
+        }
     }
 
     /// The leader that an answer names, if this client should move to it.
@@ -272,28 +226,25 @@ impl Wire {
     }
 }
 
-async fn connect(node: &Node) -> Result<SendRequest<Full<Bytes>>, Silence> {
-    let stream = TcpStream::connect(&node.authority)
-        .await
-        .map_err(|_| Silence::NoConnection)?;
-    stream.set_nodelay(true).map_err(|_| Silence::NoConnection)?;
-    match &node.tls {
-        None => speak_http(TokioIo::new(stream)).await,
-        Some((connector, name)) => {
-            let stream = connector
-                .connect(name.clone(), stream)
-                .await
-                .map_err(|_| Silence::NoConnection)?;
-            speak_http(TokioIo::new(stream)).await
-        }
-    }
+/// Connects from another address each time if the node is on this machine. Elsewhere, the machine has only its own.
+async fn connect_as_application(authority: &str) -> io::Result<TcpStream> {
+    static CONNECTIONS: AtomicU32 = AtomicU32::new(0);
+    let addresses: Vec<_> = lookup_host(authority).await?.collect();
+    let is_local = |address: &&SocketAddr| address.is_ipv4() && address.ip().is_loopback();
+    let Some(local) = addresses.iter().find(is_local) else {
+        return TcpStream::connect(&addresses[..]).await;
+    };
+    let source = FIRST_SOURCE.to_bits() + CONNECTIONS.fetch_add(1, Ordering::Relaxed) % SOURCES;
+    let socket = TcpSocket::new_v4()?;
+    socket.bind((Ipv4Addr::from_bits(source), 0).into())?;
+    socket.connect(*local).await
 }
 
-async fn speak_http<S>(stream: S) -> Result<SendRequest<Full<Bytes>>, Silence>
+async fn speak_http<S>(stream: S) -> Result<Open, Silence>
 where
     S: hyper::rt::Read + hyper::rt::Write + Unpin + Send + 'static,
 {
     let (sender, connection) = handshake(stream).await.map_err(|_| Silence::NoConnection)?;
-    tokio::spawn(connection);
-    Ok(sender)
+    let task = tokio::spawn(connection);
+    Ok(Open { sender, task })
 }

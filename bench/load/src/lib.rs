@@ -2,8 +2,9 @@
 //!
 //! In a closed loop (`closed_loop`), each client sends its next call when the last one is answered. In an open loop
 //! (`open_loop`, and `live` for many sessions with regular heartbeats), calls follow a `schedule`, and latency counts
-//! from when a call was due. `connection` is a client's connection and `client` its behavior. `measure` records the
-//! results, `timeline` periods without answers, `series` values over time, and `resource_usage` the CPU time and memory
+//! from when a call was due. `nodes` says where and how clients connect, `connection` is a client's connection and
+//! `client` its behavior. `measure` records the results,
+//! `timeline` periods without answers, `series` values over time, and `resource_usage` the CPU time and memory
 //! of the nodes. `report` contains the results, and `plot` and `document` draw them. `sessions`, `batch`, `load` and
 //! `failover` are other kinds of measurements.
 
@@ -19,6 +20,7 @@ mod live;
 mod load;
 mod machine;
 mod measure;
+mod nodes;
 mod offered;
 mod open_loop;
 mod plot;
@@ -38,7 +40,6 @@ use raft::seams::{Entropy, SystemEntropy};
 pub use batch::Batch;
 pub use call::Kind;
 pub use closed_loop::Seats;
-pub use connection::{Nodes, NodesError};
 pub use document::Document;
 pub use failover::FailoverLoad;
 pub use failover::is_ready;
@@ -47,6 +48,7 @@ pub use json_figures::timestamp;
 pub use live::{Live, LiveReport};
 pub use load::Load;
 pub use machine::Machine;
+pub use nodes::{AfterCall, Nodes, NodesError};
 pub use offered::Offered;
 pub use open_loop::OpenLoop;
 pub use report::{CallReport, NodeReport, Report};

@@ -2,7 +2,8 @@
 //! application waits for another one.
 //!
 //! Heartbeats are distributed evenly: session `i` of `n` is due at `i / n` of each interval. A session therefore needs
-//! memory for its id only, about 30 MB for a million sessions.
+//! memory for its id only, about 30 MB for a million sessions. A heartbeat that is missed is repeated as the SDKs do, by
+//! a task of its own, so that all applications can come back at once after an outage.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -16,23 +17,29 @@ use tokio::time::{Instant, sleep, sleep_until};
 use crate::batch::{self, batch_body, kept};
 use crate::call::Kind;
 use crate::client::{Failed, VirtualClient, code_of};
-use crate::connection::{Nodes, Wire};
+use crate::connection::Wire;
 use crate::measure::Measure;
+use crate::nodes::{AfterCall, Nodes};
 use crate::open_loop::{Sent, Ticket, Tickets};
 use crate::report::Report;
 use crate::resource_usage::Used;
 use crate::run_name;
 use crate::schedule::{Arrivals, Rate, Schedule};
 use crate::sessions::{Acquired, Sessions};
+use crate::splitmix::Chance;
 
 /// The maximum duration of acquiring the sessions.
 const WATCHED: Duration = Duration::from_secs(3_600);
 
-/// The number of attempts for an unanswered heartbeat. A real client has minutes for this, too.
+/// The number of attempts for an unanswered batch, and the least number of rounds for a single heartbeat.
 const TRIES: u32 = 5;
 
-/// The pause between attempts.
+/// The pause between the attempts of a batch.
 const TRY_AGAIN_AFTER: Duration = Duration::from_millis(200);
+
+/// After a failed round, an SDK pauses for a random time up to this one, which doubles with each round up to the second.
+const FIRST_PAUSE_MAX: Duration = Duration::from_millis(500);
+const PAUSE_MAX: Duration = Duration::from_secs(60);
 
 /// The settings for live sessions.
 #[derive(Debug, Clone)]
@@ -46,7 +53,7 @@ pub struct Live {
     pub interval: Duration,
     /// The duration, after all sessions were acquired.
     pub duration: Duration,
-    /// The maximum number of concurrent calls.
+    /// The maximum number of concurrent calls, besides the repeated ones.
     pub clients: usize,
     /// A heartbeat that is answered later than this after it was due is late.
     pub late_after: Duration,
@@ -73,6 +80,10 @@ pub struct LiveReport {
     pub unanswered: u64,
     /// Sessions that had ended at their heartbeat.
     pub lost: u64,
+    /// Heartbeats that were missed at first.
+    pub repeated: u64,
+    /// When the last of these got its answer, in milliseconds since 1970.
+    pub recovered_unix_ms: Option<u64>,
 }
 
 impl Live {
@@ -91,6 +102,7 @@ impl Live {
         let before = Used::begin(self.used.as_ref()).await;
         let acquired = Arc::new(Acquired::default());
         let keepers = Arc::new(Keepers {
+            nodes: Arc::clone(&self.nodes),
             acquired: Arc::clone(&acquired),
             sessions: usize::try_from(self.sessions).unwrap_or(usize::MAX),
             per_call: self.gateway.as_ref().map_or(1, |(per_call, _)| *per_call),
@@ -101,7 +113,10 @@ impl Live {
             kept: AtomicU64::new(0),
             late: AtomicU64::new(0),
             unanswered: AtomicU64::new(0),
+            repeated: AtomicU64::new(0),
+            recovered_unix_ms: AtomicU64::new(0),
             lost: Mutex::new(Marks::new(self.sessions)),
+            repeating: Mutex::new(Marks::new(self.sessions)),
         });
         let mut clients = JoinSet::new();
         let run = run_name();
@@ -116,7 +131,8 @@ impl Live {
             }
         }
         let sessions = Sessions {
-            nodes: Arc::clone(&self.nodes),
+            // Real applications do not all start at once, so this is only the preparation.
+            nodes: Arc::new(Nodes::clone(&self.nodes).after_call(AfterCall::Keep)),
             license_key: self.license_key.clone(),
             count: self.sessions,
             clients: self.clients,
@@ -159,12 +175,15 @@ impl Live {
             late: total(&keepers.late),
             unanswered: total(&keepers.unanswered),
             lost: keepers.lost().count(),
+            repeated: total(&keepers.repeated),
+            recovered_unix_ms: Some(total(&keepers.recovered_unix_ms)).filter(|ms| *ms > 0),
         }
     }
 }
 
 /// The state that all clients share.
 struct Keepers {
+    nodes: Arc<Nodes>,
     acquired: Arc<Acquired>,
     sessions: usize,
     per_call: usize,
@@ -175,12 +194,20 @@ struct Keepers {
     kept: AtomicU64,
     late: AtomicU64,
     unanswered: AtomicU64,
+    repeated: AtomicU64,
+    recovered_unix_ms: AtomicU64,
     lost: Mutex<Marks>,
+    /// The sessions whose heartbeat is being repeated.
+    repeating: Mutex<Marks>,
 }
 
 impl Keepers {
     fn lost(&self) -> std::sync::MutexGuard<'_, Marks> {
         self.lost.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn repeating(&self) -> std::sync::MutexGuard<'_, Marks> {
+        self.repeating.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The first session of a call.
@@ -215,31 +242,60 @@ impl Keepers {
     }
 
     /// Sends heartbeats for single sessions.
-    async fn keep(&self, mut client: VirtualClient) {
+    async fn keep(self: Arc<Self>, mut client: VirtualClient) {
+        let mut repeats = JoinSet::new();
         while let Some(ticket) = self.tickets.next_due().await {
+            while repeats.try_join_next().is_some() {}
             let at = self.first(ticket);
             // A session that is not acquired yet is due in the next round. A lost one is skipped.
             let id = self.acquired.read(at, 1, |ids| ids.next().map(str::to_owned));
-            let Some(id) = id.filter(|_| !self.lost().has(at)) else {
+            let Some(id) = id.filter(|_| !self.lost().has(at) && !self.repeating().has(at)) else {
                 continue;
             };
-            let Some(sent) = self.tickets.sent(ticket) else { return };
+            let Some(sent) = self.tickets.sent(ticket) else { break };
             client.measured_by(self.measure(sent));
-            let mut tries = 0;
-            loop {
-                match client.heartbeat_once(&id, ticket.due).await {
-                    Ok(()) => self.count_kept(sent, ticket.due, 1),
-                    Err(Failed::ForGood) => self.lost().set(at),
-                    Err(Failed::ForNow) if tries + 1 < TRIES => {
-                        tries += 1;
-                        sleep(TRY_AGAIN_AFTER).await;
-                        continue;
-                    }
-                    Err(Failed::ForNow) => self.count_unanswered(sent, 1),
-                }
-                break;
+            let beat = Beat { at, id, ticket, sent };
+            if !self.try_beat(&mut client, &beat).await {
+                self.repeating().set(at, true);
+                self.repeated
+                    .fetch_add(u64::from(sent == Sent::Counted), Ordering::Relaxed);
+                repeats.spawn(Arc::clone(&self).repeat(client.split_off(), beat));
             }
         }
+        while repeats.join_next().await.is_some() {}
+    }
+
+    /// Whether the heartbeat got a final answer.
+    async fn try_beat(&self, client: &mut VirtualClient, beat: &Beat) -> bool {
+        match client.heartbeat_once(&beat.id, beat.ticket.due).await {
+            Ok(()) => self.count_kept(beat.sent, beat.ticket.due, 1),
+            Err(Failed::ForGood) => self.lost().set(beat.at, true),
+            Err(Failed::ForNow) => return false,
+        }
+        true
+    }
+
+    /// Repeats a missed heartbeat in rounds that ask each node once, until it is answered or the measurement has ended.
+    async fn repeat(self: Arc<Self>, mut client: VirtualClient, beat: Beat) {
+        let (mut chance, mut pause_max) = (Chance(beat.ticket.number), FIRST_PAUSE_MAX);
+        for round in 1.. {
+            // The first round began with the missed call.
+            for _ in usize::from(round == 1)..self.nodes.len() {
+                // Boxed, so that a pause takes little memory.
+                if Box::pin(self.try_beat(&mut client, &beat)).await {
+                    self.repeating().set(beat.at, false);
+                    (self.recovered_unix_ms).fetch_max(SystemClock.unix_ms(), Ordering::Relaxed);
+                    return;
+                }
+            }
+            let next_round = Instant::now() + pause_max.mul_f64(chance.open_unit());
+            if round >= TRIES && self.tickets.end().is_some_and(|end| end < next_round) {
+                break;
+            }
+            sleep_until(next_round).await;
+            pause_max = PAUSE_MAX.min(2 * pause_max);
+        }
+        self.count_unanswered(beat.sent, 1);
     }
 
     /// Sends heartbeats in batches.
@@ -286,7 +342,7 @@ impl Keepers {
                         went_on += 1;
                     } else {
                         measure.failed(number, call.due, "session not kept");
-                        self.lost().set(call.from + at);
+                        self.lost().set(call.from + at, true);
                     }
                 }
                 self.count_kept(call.sent, call.due, went_on);
@@ -299,6 +355,15 @@ impl Keepers {
         wire.turn();
         false
     }
+}
+
+/// A scheduled heartbeat.
+struct Beat {
+    /// The number of its session.
+    at: usize,
+    id: String,
+    ticket: Ticket,
+    sent: Sent,
 }
 
 /// A prepared batch.
@@ -322,9 +387,9 @@ impl Marks {
         self.0.get(at / 64).is_some_and(|word| word & (1 << (at % 64)) != 0)
     }
 
-    fn set(&mut self, at: usize) {
+    fn set(&mut self, at: usize, is_set: bool) {
         if let Some(word) = self.0.get_mut(at / 64) {
-            *word |= 1 << (at % 64);
+            *word = (*word & !(1 << (at % 64))) | (u64::from(is_set) << (at % 64));
         }
     }
 
@@ -341,8 +406,9 @@ mod tests {
     fn a_session_is_lost_once() {
         let mut marks = Marks::new(65);
         for at in [3, 64, 64] {
-            marks.set(at);
+            marks.set(at, true);
         }
+        marks.set(4, false);
         assert!(marks.has(3) && marks.has(64) && !marks.has(4) && !marks.has(1_000));
         assert_eq!(marks.count(), 2);
     }

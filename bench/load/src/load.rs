@@ -8,8 +8,8 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use crate::client::VirtualClient;
-use crate::connection::Nodes;
 use crate::measure::Measure;
+use crate::nodes::Nodes;
 use crate::span::Span;
 use crate::{Mix, run_name};
 

@@ -9,7 +9,7 @@ use hdrhistogram::Histogram;
 use tokio::time::Instant;
 
 use crate::call::{Kind, LATENCY_MAX_US};
-use crate::connection::Nodes;
+use crate::nodes::Nodes;
 use crate::report::{CallReport, NodeReport, Report};
 use crate::series::Series;
 use crate::timeline::Timeline;

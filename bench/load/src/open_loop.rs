@@ -14,8 +14,8 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::call::LATENCY_MAX_US;
 use crate::client::VirtualClient;
-use crate::connection::Nodes;
 use crate::measure::Measure;
+use crate::nodes::Nodes;
 use crate::offered::Offered;
 use crate::report::Report;
 use crate::resource_usage::Used;

@@ -7,8 +7,9 @@ use hyper::Method;
 use serde_json::{Value, json};
 use usher_node::metrics::process::{CPU_SECONDS, ProcessFigures, RESIDENT_BYTES};
 
-use crate::connection::{Nodes, Wire};
+use crate::connection::Wire;
 use crate::json_figures::rounded;
+use crate::nodes::Nodes;
 
 /// The name of the load among the processes.
 const LOAD: &str = "usher bench";

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::json;
-use usher_bench::{Document, Live as Watching, Machine};
+use usher_bench::{Document, Live as Watching, Machine, timestamp};
 
 use super::sessions::{announce, check_acquired};
 use super::tables;
@@ -15,12 +15,13 @@ use crate::cli::{Answered, Failure, parse};
 /// Acquire many sessions that send heartbeats at their interval, as in production
 ///
 /// The heartbeats are spread evenly over the interval and sent on schedule, even while earlier ones are unanswered.
-/// Latency is measured from the scheduled time. The sessions are not released; they expire. The command exits with 1 if
-/// a session was lost.
+/// Latency is measured from the scheduled time. A missed heartbeat is repeated as the SDKs do. The sessions are acquired
+/// over kept connections, and are not released; they expire. The command exits with 1 if a session was lost.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
   usher bench live --license-key CODITECT-… --sessions 100000 --interval 300s
+  usher bench live --license-key CODITECT-… --url https://a:4600 --cacert ca.pem --connection close
   usher bench live --license-key CODITECT-… --sessions 1000000 --ops-url http://127.0.0.1:4602
   usher bench live --license-key CODITECT-… --per-call 1000 --token usher_…   through a gateway")]
 pub(super) struct Live {
@@ -43,7 +44,7 @@ pub(super) struct Live {
     #[arg(long, value_name = "TIME", value_parser = parse::some_time)]
     duration: Option<Duration>,
 
-    /// Maximum number of concurrent calls
+    /// Maximum number of concurrent calls, besides the repeated ones
     #[arg(long, value_name = "N", default_value_t = 64)]
     #[arg(value_parser = clap::value_parser!(u32).range(1..=100_000))]
     clients: u32,
@@ -105,6 +106,8 @@ impl Live {
             "heartbeats_kept": live.kept,
             "heartbeats_late": live.late,
             "heartbeats_unanswered": live.unanswered,
+            "heartbeats_repeated": live.repeated,
+            "recovered_at": live.recovered_unix_ms.map(timestamp),
             "sessions_lost": live.lost,
             "acquiring": live.acquiring.to_json(),
             "beating": live.beating.to_json(),
@@ -124,6 +127,7 @@ impl Live {
                     ("acquired at", Cell::new(format!("{:.0}/s", live.acquiring.rate()))),
                     ("heartbeats accepted", Cell::new(live.kept.to_string())),
                     ("accepted late", bad(live.late)),
+                    ("heartbeats repeated", bad(live.repeated)),
                     ("heartbeats unanswered", bad(live.unanswered)),
                     ("sessions lost", bad(live.lost)),
                 ])

@@ -16,7 +16,7 @@ use super::output::Output;
 
 /// Measure the throughput and latency of a cluster
 ///
-/// Virtual clients acquire, renew and release seats. Each has its own connection, and moves to the leader (see --spread).
+/// Virtual clients acquire, renew and release seats. Each has its own connection (see --connection), and moves to the leader (see --spread).
 /// By default, a client sends its next call when the previous one is answered. With --rate, calls are sent at that
 /// rate, even while earlier ones are unanswered, and latency is measured from the scheduled time. The license needs one
 /// seat per client. Without a subcommand, all seats are released at the end. The exit code is 1 if the license had too
@@ -29,6 +29,7 @@ Examples:
   usher bench --license-key CODITECT-… --url http://a:4600,http://b:4600 --clients 1,64,1000
   usher bench --license-key CODITECT-… --rate 500,1000,2000 --clients 256 --report bench.html
   usher bench --license-key CODITECT-… --mix refused --clients 200        with a license of 100 seats
+  usher bench --license-key CODITECT-… --connection close                 a connection for each call
   usher bench --license-key CODITECT-… --duration 60s --failover-gap      then kill the leader
   usher bench live --license-key CODITECT-… --sessions 100000 --interval 300s
   usher bench failover --demo demo.json --kills 20

@@ -8,7 +8,8 @@ use std::sync::Arc;
 use anyhow::{Context, bail};
 use clap::Args;
 use serde_json::{Map, Value, json};
-use usher_bench::{Batch, Document, Machine, Nodes, Used};
+use usher_bench::{AfterCall, Batch, Document, Machine, Nodes, Used};
+use usher_node::listener::descriptors;
 
 use crate::cli::output::remark;
 use crate::cli::secret::Secret;
@@ -33,6 +34,17 @@ pub(super) struct Target {
     #[arg(long)]
     spread: bool,
 
+    /// What a client does with its connection after a call: `keep`, `close` or `leave`
+    ///
+    /// A load balancer keeps it. Applications make a new one for each call: SDKs from 0.5.0 on close it, and earlier ones
+    /// leave it open. If the nodes are at 127.0.0.1, each of these connections comes from another address.
+    #[arg(long, value_name = "HOW", default_value = "keep")]
+    connection: AfterCall,
+
+    /// Resume TLS sessions, as all SDKs except that for Python do
+    #[arg(long, requires = "connection")]
+    resume_tls: bool,
+
     /// A file with the CA certificate to trust, in PEM format; required for https
     #[arg(long, env = "USHER_CACERT", value_name = "FILE", value_parser = parse::path())]
     cacert: Option<PathBuf>,
@@ -52,7 +64,9 @@ pub(super) struct Target {
 
 impl Target {
     pub(super) fn nodes(&self) -> anyhow::Result<Arc<Nodes>> {
-        let nodes = Nodes::new(&parse::Urls::all(&self.url), self.cacert.as_deref())?;
+        descriptors::raise();
+        let nodes = Nodes::new(&parse::Urls::all(&self.url), self.cacert.as_deref())?.after_call(self.connection);
+        let nodes = if self.resume_tls { nodes.resuming_tls()? } else { nodes };
         Ok(Arc::new(if self.spread { nodes.spread() } else { nodes }))
     }
 
@@ -90,9 +104,11 @@ impl Target {
 
     pub(super) fn settings(&self) -> Vec<(&'static str, String)> {
         let routing = if self.spread { "spread" } else { "follows Usher-Leader" };
+        let resumed = if self.resume_tls { ", resumes TLS" } else { "" };
         vec![
             ("nodes", parse::Urls::all(&self.url).join(", ")),
             ("routing", routing.to_owned()),
+            ("connection", [self.connection.name(), resumed].concat()),
         ]
     }
 }

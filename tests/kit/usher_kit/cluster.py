@@ -115,6 +115,25 @@ class Cluster(Client):
         for node in self.nodes:
             node.restart(*settings)
 
+    def start_together(self) -> None:
+        """Starts all nodes after a stop. None is ready before it has a majority."""
+        for node in self.nodes:
+            node.spawn()
+        for node in self.nodes:
+            node.wait_until_ready()
+
+    def use_tls(self) -> None:
+        """Restarts the nodes with the certificates of the cluster's CA, and with as many threads as `usher demo` gives."""
+        for node in self.nodes:
+            node.stop()
+            node.url = f"https://{node.addresses.api}"
+            node.set(api__tls="on", api__advertise=node.url)
+            node.environment.setdefault("TOKIO_WORKER_THREADS", str(max(1, (os.cpu_count() or 1) // 3)))
+        self.start_together()
+        ca_file = self.nodes[0].data / "cluster-ca.pem"
+        super().__init__([node.url for node in self.nodes], self.token, ca_file)
+        self.variables |= {"USHER_URL": ",".join(self.urls), "USHER_CACERT": str(ca_file)}
+
     def join(self, node: Member, through: Member, *options: object) -> None:
         """Admits a stopped node that has no data."""
         token = self.must("POST", "/cluster/join-tokens", {})["token"]

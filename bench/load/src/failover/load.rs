@@ -13,8 +13,9 @@ use tokio::time::{Instant, sleep};
 
 use super::report::Checked;
 use crate::client::VirtualClient;
-use crate::connection::{Nodes, Wire};
+use crate::connection::Wire;
 use crate::measure::Measure;
+use crate::nodes::Nodes;
 use crate::report::Report;
 use crate::span::Span;
 use crate::{Mix, run_name};

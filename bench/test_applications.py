@@ -1,0 +1,106 @@
+"""Applications that leave their TLS connections open, at a node that has room for few: `make flood`."""
+
+import http.client
+import json
+import ssl
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+import usher_client
+from single import large_license
+from usher_kit import REPOSITORY, Json, Node, until
+
+LIMIT = 20
+
+# Holds a seat with the SDK in the first argument, and does one step for each line.
+APPLICATION = """
+import sys
+sys.path.insert(0, sys.argv[1])
+import usher_client
+settings = dict(zip(("license_key", "url", "root", "ca_file"), sys.argv[2:]), state_dir="state")
+with usher_client.seat(**settings) as seat:
+    input(f"{usher_client.__version__}\\n")
+    seat.refresh()
+    input("renewed\\n")
+print(usher_client.doctor(**settings))
+"""
+
+
+class Server(Node):
+    # The arguments for a seat.
+    given: Json
+
+
+@pytest.fixture
+def node(binary: Path, tmp_path: Path) -> Iterator[Server]:
+    with Server(binary, tmp_path / "node") as node:
+        founded = node.init()
+        node.start(f"limits.connections_max={LIMIT}")
+        admin = node.client(founded["admin_token"])
+        admin.must("POST", "/products", {"code": "coditect", "name": "CODITECT", "key_prefix": "CODITECT"})
+        admin.must("POST", "/plans", {"product": "coditect", "code": "pro", "name": "Pro"})
+        node.given = {"license_key": large_license(admin), "url": node.url}
+        node.given |= {"root": founded["root_file"], "ca_file": founded["ca_file"]}
+        yield node
+
+
+def metric(node: Node, name: str) -> int:
+    return next(int(line.split()[1]) for line in node.metrics().splitlines() if line.startswith(f"usher_{name} "))
+
+
+def test_idle_connections_cost_nobody_a_seat(node: Server, tmp_path: Path) -> None:
+    tls, left_open = ssl.create_default_context(cafile=node.given["ca_file"]), []
+    for number in range(3 * LIMIT):
+        connection = http.client.HTTPSConnection(
+            node.addresses.api, context=tls, source_address=(f"127.1.0.{number}", 0)
+        )
+        body = json.dumps({"license_key": node.given["license_key"], "hardware_id": f"machine-number-{number}"})
+        connection.request("POST", "/api/v1/licenses/acquire", body, {"Content-Type": "application/json"})
+        assert "signed_token" in json.load(connection.getresponse())
+        left_open.append(connection)
+    with usher_client.seat(**node.given, state_dir=tmp_path, acquire_timeout=0.001):
+        assert node.live_sessions() == 3 * LIMIT + 1
+    for connection in left_open:
+        connection.close()
+
+
+def test_the_node_closes_the_connections_of_the_released_sdk(node: Server, tmp_path: Path) -> None:
+    archive = subprocess.run(["git", "-C", REPOSITORY, "archive", "6fedc51", "sdk/python/src"], capture_output=True)
+    if archive.returncode != 0:
+        pytest.skip("this clone does not have release 0.4.0")
+    subprocess.run(["tar", "--extract"], input=archive.stdout, cwd=tmp_path, check=True)
+    program = [sys.executable, "-u", "-c", APPLICATION, "sdk/python/src", *node.given.values()]
+    with subprocess.Popen(program, cwd=tmp_path, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as running:
+        assert running.stdout
+        for expected in ("0.4.0\n", "renewed\n"):
+            assert running.stdout.readline() == expected
+            until(lambda: metric(node, "connections_open") == 1, "only the connection for the metrics is open")
+            print(file=running.stdin, flush=True)
+        assert "certificate" in running.stdout.read()
+    assert (running.returncode, node.live_sessions()) == (0, 0)
+
+
+@pytest.mark.parametrize("options", [("close",), ("close", "--resume-tls"), ("leave",)], ids=" ".join)
+def test_the_load_makes_a_connection_for_each_call(node: Server, options: tuple[str, ...]) -> None:
+    key = ("--license-key", node.given["license_key"])
+    calls = ("--clients", 2, "--warmup", "0s", "--mix", "acquire", "--count", 3 * LIMIT)
+    (run,) = node.command("bench", *key, *calls, "--connection", *options)["runs"]
+    assert (run["errors"], run["answers"] >= 3 * LIMIT) == ({}, True)
+    # The node closes the connections of a released SDK after an acquire, but not after a release.
+    assert (metric(node, "connections_evicted_total") > 0) == (options[0] == "leave")
+
+
+def test_live_sessions_repeat_their_heartbeats_after_an_outage(node: Server) -> None:
+    words = ["bench", "live", "--license-key", node.given["license_key"], "--sessions", "8", "--clients", "2"]
+    words += ["--interval", "1s", "--duration", "8s", "--connection", "close", "-o", "json"]
+    pipe = subprocess.PIPE
+    with subprocess.Popen([node.usher, *words], env=node.environment, stdout=pipe, stderr=pipe, text=True) as load:
+        assert load.stdout and load.stderr
+        assert any("are live" in line for line in load.stderr)
+        node.kill()
+        node.start()
+        told = json.load(load.stdout)
+    assert (told["heartbeats_repeated"] > 0, told["sessions_lost"]) == (True, 0), told
