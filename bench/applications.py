@@ -100,13 +100,15 @@ def costs(cluster: Cluster, told: Json, written_before: int) -> Json:
 def most_carried(usher: Path, build: Path, connection: str) -> Json:
     """The run with the most applications of which none had to wait."""
     fewest, most, best = FEWEST, MOST, {}
-    for _ in range(BISECTIONS):
-        applications = int(round((fewest * most) ** 0.5, -3))
+    for step in range(BISECTIONS + 1):
+        applications = int(round((fewest * most) ** 0.5, -3)) if step else most
         result = run(usher, build, connection, applications, STEADY_SECONDS)
         if result["late"] + result["repeated"] + result["lost"] == 0:
             fewest, best = applications, result
         else:
             most = applications
+        if fewest == most:
+            break
     expect(bool(best), f"{build} carries at least {most} applications")
     return best
 

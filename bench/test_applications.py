@@ -77,7 +77,8 @@ def test_the_node_closes_the_connections_of_the_released_sdk(node: Server, tmp_p
         assert running.stdout
         for expected in ("0.4.0\n", "renewed\n"):
             assert running.stdout.readline() == expected
-            until(lambda: metric(node, "connections_open") == 1, "only the connection for the metrics is open")
+            # After 75 s, the node would close it anyway.
+            until(lambda: metric(node, "connections_open") == 1, "only the connection for the metrics is open", 30)
             print(file=running.stdin, flush=True)
         assert "certificate" in running.stdout.read()
     assert (running.returncode, node.live_sessions()) == (0, 0)

@@ -24,7 +24,7 @@ from tests.proxy import Proxy
 from usher_client import ConfigurationError, ConnectionFailed, State
 from usher_client._address import Server
 from usher_client._allowance import Allowance
-from usher_client._http import CallFailed, Transport
+from usher_client._http import CallFailed, Transport, _first_to_answer
 from usher_client._proxies import proxy_for
 from usher_client._tls import Authorities
 from usher_client.testing import FakeUsher, ManualClock
@@ -126,13 +126,12 @@ def test_a_connection_is_kept_only_for_a_call_within_a_minute(
     clock: ManualClock, monkeypatch: pytest.MonkeyPatch, heartbeat: int, connections: int
 ) -> None:
     opened: List[socket.socket] = []
-    connect = socket.create_connection
 
     def recording(*given: Any) -> socket.socket:
-        opened.append(connect(*given))
+        opened.append(_first_to_answer(*given))
         return opened[-1]
 
-    monkeypatch.setattr("socket.create_connection", recording)
+    monkeypatch.setattr("usher_client._http._first_to_answer", recording)
     with FakeUsher(clock=clock, heartbeat_seconds=heartbeat) as server, server.seat() as seat:
         for _ in range(3):
             seat.refresh()
@@ -163,7 +162,7 @@ def test_a_start_with_a_stored_token_does_not_wait_for_the_name_server(
         earlier.release(timeout=0.001)
     names = SlowNames(monkeypatch)
     urls = [server.url.replace("127.0.0.1", f"{name}.example") for name in "abc"]
-    with server.seat(url=urls, timeout=0.05) as seat:
+    with server.seat(url=urls, timeout=1) as seat:
         assert (seat.state, names.asked) == (State.DEGRADED, ["a.example", "b.example", "c.example"])
         names.is_answering.set()
         seat.refresh()

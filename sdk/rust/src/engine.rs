@@ -84,7 +84,12 @@ impl Engine {
         if let Some(paid) = self.start.fallback.take() {
             // Its updates may have been renewed.
             let mut keeper = Keeper::resumed(&paid, &self.start, &self.exchange);
-            match keeper.start(&self.start, &mut self.exchange, &self.shared) {
+            let (trial, now) = (self.start.permit.as_ref(), self.shared.clock.now());
+            self.exchange.transport.has_spare =
+                trial.is_some_and(|it| it.held.allow_start(self.start.released, &now).is_ok());
+            let started = keeper.start(&self.start, &mut self.exchange, &self.shared);
+            self.exchange.transport.has_spare = false;
+            match started {
                 Ok(()) => (next, self.start.permit) = (Next::Permit(keeper.into()), None),
                 Err(NotStarted { error, .. }) => self.why_not_paid = Some(error),
             }

@@ -38,7 +38,7 @@ def test_no_connection_stays_open_for_a_call_that_is_minutes_away(
     sell(vendor, machine)
     cable = Cable(vendor.cluster.urls[0])
     program = machine.run(sdk, url=cable.url).acquire()
-    until(lambda: cable.connections == 0, "the client closes its connection")
+    until(lambda: cable.connections == 0, "the client closes its connection, long before the node would", 30)
     assert program.state() == "active"
 
 

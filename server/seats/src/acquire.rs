@@ -215,8 +215,9 @@ impl<'a> Attempt<'a> {
         request: AcquireRequest,
     ) -> Result<Self, ApiError> {
         let key = api.lookup().license_key(request.license_key.0.reveal());
+        let protocol = Protocol::read(headers).unwrap_or_default();
         let license = read_license(api, source, (&request.license_key.0, &key), |ledger, license| {
-            LicenseFacts::read(api, ledger, license)
+            LicenseFacts::read(api, ledger, license, protocol)
         })
         .await?;
         let headers = ClientHeaders::of_acquire(headers, license.reads_headers)?;

@@ -33,24 +33,27 @@ pub(crate) struct LicenseFacts {
     is_trial: bool,
     lists_machines: bool,
     refuses_variables: bool,
-    fits_small_token: bool,
+    /// Whether the client takes only small tokens, and the license needs a large one.
+    is_client_too_old: bool,
 }
 
 impl LicenseFacts {
-    pub(crate) fn read(api: &Api, ledger: &Ledger, license: &License) -> Self {
+    pub(crate) fn read(api: &Api, ledger: &Ledger, license: &License, protocol: Protocol) -> Self {
         let product = ledger.plan(license.plan).and_then(|plan| ledger.product(plan.product));
         let activations = ledger.activation_terms(license.plan);
+        let reads_headers = ledger.supports(Feature::RequestDetails);
+        let takes_large_token = reads_headers && protocol == Protocol::Second;
         Self {
             id: license.id,
             at: signing_time(api, ledger),
-            reads_headers: ledger.supports(Feature::RequestDetails),
+            reads_headers,
             checks_key: ledger.supports(Feature::KeyCheck),
             product: product.map(|product| (Arc::clone(&product.code), Arc::clone(&product.name))),
             has_activations: activations.is_some(),
             is_trial: activations.is_some_and(|terms| terms.trial.is_some()),
             lists_machines: activations.is_some() && lists_machines(ledger, license.id),
             refuses_variables: ledger.plan_settings(license.plan).refuses_chosen_fingerprints,
-            fits_small_token: ledger.fits_small_token(license.id),
+            is_client_too_old: !takes_large_token && !ledger.fits_small_token(license.id),
         }
     }
 
@@ -75,7 +78,7 @@ impl LicenseFacts {
         if self.refuses_variables && headers.is_from_variables.unwrap_or(!is_measured) {
             return Err(variables_not_allowed());
         }
-        if headers.protocol == Protocol::First && !self.fits_small_token {
+        if self.is_client_too_old {
             return Err(client_too_old());
         }
         if self.gives_permit(headers) && headers.replace.is_some() && !self.lists_machines {

@@ -135,6 +135,7 @@ fn serve_limits(config: &Config) -> ServeLimits {
     let descriptors = descriptors::raise();
     let fitting = memory_bytes(config).map_or(wanted, |bytes| wanted.within_memory(bytes));
     let limits = fitting.within_descriptors(descriptors);
+    let counts = |limits: ServeLimits| (limits.connections_max, limits.connections_per_source_max);
     if limits != fitting {
         tracing::warn!(
             "this process can open {descriptors} files and connections, too few for {} connections \
@@ -144,12 +145,13 @@ fn serve_limits(config: &Config) -> ServeLimits {
             limits.connections_max,
             limits.connections_per_source_max,
         );
-    } else if limits != wanted && wanted.connections_max != ServeLimits::default().connections_max {
+    } else if limits != wanted && counts(wanted) != counts(ServeLimits::default()) {
         tracing::warn!(
-            "this node has too little memory for {} connections (limits.connections_max): the API accepts {}. Give it \
-             more memory, or set limits.connections_max lower",
+            "this node has too little memory for {} connections (limits.connections_max): the API accepts {}, {} of \
+             them from one address. Give it more memory, or set limits.connections_max lower",
             wanted.connections_max,
             limits.connections_max,
+            limits.connections_per_source_max,
         );
     }
     limits

@@ -9,7 +9,7 @@ use raft::seams::{Listener, Seams};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use usher_node::keys::Keys;
-use usher_node::listener::{Ports, ServeLimits, Transport, serve};
+use usher_node::listener::{LimitedBy, Ports, ServeLimits, Transport, serve};
 use usher_node::tls::ApiTls;
 
 use super::{ApiTransport, Parts};
@@ -76,6 +76,7 @@ impl Parts<'_> {
 pub fn ops_limits(limits: ServeLimits) -> ServeLimits {
     ServeLimits {
         connections_max: limits.connections_max.min(OPS_CONNECTIONS_MAX),
+        limited_by: LimitedBy::OpsPort,
         ..limits
     }
 }

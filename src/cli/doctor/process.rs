@@ -47,6 +47,8 @@ pub(super) fn limits(machine: &Machine) -> Finding {
         connections_max: usize::try_from(machine.config.limits.connections_max.get()).unwrap_or(usize::MAX),
         ..ServeLimits::default()
     };
+    let memory = machine.metric("usher_memory_limit_bytes");
+    let wanted = memory.map_or(wanted, |bytes| wanted.within_memory(bytes));
     let detail = format!("{who} may open {allowed} files");
     if wanted.within_descriptors(allowed) == wanted {
         return Finding::ok(detail);

@@ -113,7 +113,9 @@ class Checks:
             # Its updates may have been renewed.
             try:
                 self._has_key = False
-                return self._resume(self._choice.fallback)
+                trial = self._choice.permit
+                has_trial = trial is not None and trial.can_start(self._clock.now(), self._released)
+                return self._resume(self._choice.fallback, has_trial=has_trial)
             except UsherError as error:
                 self._has_key, self.why_not_paid = True, error
         elif self._has_key and self._keys.entered is None and self._files.was_deactivated():
@@ -132,13 +134,13 @@ class Checks:
         self._has_file = not held.is_shared or self._files.has(self._held)
         return self._held
 
-    def _resume(self, held: HeldPermit) -> bool:
+    def _resume(self, held: HeldPermit, *, has_trial: bool = False) -> bool:
         held = self._take(held)
         can_start = held.can_start(self._clock.now(), self._released)
         if not can_start or (self._keys.is_kept and self._keys.is_argument):
             # A start that is refused has seen the time too.
             self._held = self._files.update(held, self._counted)
-            error = self._check(is_awaited=True, has_spare=can_start or self.has_spare)
+            error = self._check(is_awaited=True, has_spare=can_start or has_trial or self.has_spare)
             may_acquire = not isinstance(error, (LicenseRevoked, *_STOPS))
             if can_start and error and not (isinstance(error, (*_ENDS, *_STOPS)) or is_activation_lost(error)):
                 log.warning("The license key could not be checked. The earlier activation of this computer is used")

@@ -8,30 +8,32 @@ from __future__ import annotations
 
 import threading
 from concurrent.futures import Future, wait
-from typing import Callable, Dict, Optional
+from typing import Callable, Dict, Optional, Tuple
 
 from ._network import http
 
 # With this margin, a socket's own timeout comes first. Its error says more.
 _MARGIN_SECONDS = 0.1
 
-Connect = Callable[[], "http.client.HTTPConnection"]
+# A connection, and the deadline for its first answer as a reading of `time.monotonic`.
+Connected = Tuple["http.client.HTTPConnection", float]
+Connect = Callable[[], Connected]
 
 
 class Connecting:
     """The connections that have outlasted their attempt, by the index of their server. Belongs to one thread."""
 
     def __init__(self) -> None:
-        self._late: Dict[int, Future[http.client.HTTPConnection]] = {}
+        self._late: Dict[int, Future[Connected]] = {}
 
     def take_finished(self, index: int) -> Optional[http.client.HTTPConnection]:
         """Return a connection that was made after its attempt. A failure of that time is forgotten."""
         if index not in self._late or not self._late[index].done():
             return None
         finished = self._late.pop(index)
-        return None if finished.exception() else finished.result()
+        return None if finished.exception() else finished.result()[0]
 
-    def wait(self, index: int, connect: Connect) -> http.client.HTTPConnection:
+    def wait(self, index: int, connect: Connect) -> Connected:
         """Return a new connection, however long it takes."""
         late = self._late.pop(index, None)
         return connect() if late is None else late.result()
@@ -41,7 +43,7 @@ class Connecting:
         if index not in self._late:
             self._late[index] = _in_background(connect)
         is_done = wait([self._late[index]], seconds + _MARGIN_SECONDS).done
-        return self._late.pop(index).result() if is_done else None
+        return self._late.pop(index).result()[0] if is_done else None
 
     def abandon(self) -> None:
         """Close each connection as soon as it is made."""
@@ -49,13 +51,13 @@ class Connecting:
             self._late.popitem()[1].add_done_callback(_close)
 
 
-def _close(finished: Future[http.client.HTTPConnection]) -> None:
+def _close(finished: Future[Connected]) -> None:
     if finished.exception() is None:
-        finished.result().close()
+        finished.result()[0].close()
 
 
-def _in_background(connect: Connect) -> Future[http.client.HTTPConnection]:
-    result: Future[http.client.HTTPConnection] = Future()
+def _in_background(connect: Connect) -> Future[Connected]:
+    result: Future[Connected] = Future()
 
     def run() -> None:
         try:

@@ -6,17 +6,18 @@ Redirects are not followed: a license key is sent only to the address that was c
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import selectors
 import socket
 import time
 from dataclasses import replace
-from typing import Callable, Dict, Mapping, Optional, Sequence, Set, Tuple
+from typing import Any, Callable, Dict, Mapping, Optional, Sequence, Set, Tuple
 from urllib.parse import urljoin, urlsplit
 
 from ._address import Server
-from ._connecting import Connect, Connecting
+from ._connecting import Connect, Connected, Connecting
 from ._errors import ConfigurationError, ConnectionFailed, UsherError, unreached
 from ._frozen import frozen
 from ._log import log
@@ -150,16 +151,17 @@ class Transport:
             # The server may have received the first attempt, whatever happened to the second.
             raise CallFailed(failed.error, maybe_sent=True) from failed
 
-    def _connect(self, index: int, deadline: float, *, has_spare: bool) -> Tuple[http.client.HTTPConnection, float]:
+    def _connect(self, index: int, deadline: float, *, has_spare: bool) -> Connected:
         """Return a new connection, and the deadline for its first answer."""
-        server, seconds = self._servers[index], max(deadline - time.monotonic(), 0.05)
+        server, seconds = self._servers[index], _left(deadline)
         connect = self._connector(server, seconds)
         if not has_spare:
-            return self._connecting.wait(index, connect), time.monotonic() + seconds
-        connection = self._connecting.within(index, connect, seconds)
-        if connection is None:
+            connection, moved = self._connecting.wait(index, connect)
+            return connection, max(deadline, moved)
+        in_time = self._connecting.within(index, connect, seconds)
+        if in_time is None:
             raise CallFailed(self._explain(server, str(server), socket.timeout()), maybe_sent=False)
-        return connection, deadline
+        return in_time, deadline
 
     def _connector(self, server: Server, timeout: float) -> Connect:
         """Read the CAs, and return a function for the steps that use the network. It can run on any thread."""
@@ -171,16 +173,17 @@ class Transport:
         except UsherError as error:
             raise CallFailed(error, maybe_sent=False) from error
 
-        def connect() -> http.client.HTTPConnection:
+        def connect() -> Connected:
             proxy = None
             try:
                 proxy = proxy_for(server)
                 try:
                     return _open(server, proxy, tls, timeout)
                 except ssl.SSLCertVerificationError:
-                    if not self._authorities.switch():
+                    other = self._authorities.instead_of(tls)
+                    if other is None:
                         raise
-                    return _open(server, proxy, self._authorities.context(), timeout)
+                    return _open(server, proxy, other, timeout)
             except UsherError as error:
                 raise CallFailed(error, maybe_sent=False) from error
             except Exception as error:
@@ -270,11 +273,12 @@ class Transport:
         return failure(f"{target} cannot be reached: {why or type(error).__name__}.")
 
 
-def _open(
-    server: Server, proxy: Optional[Proxy], tls: Optional[ssl.SSLContext], timeout: float
-) -> http.client.HTTPConnection:
-    """Connect to the server, directly or through the proxy."""
-    sock = socket.create_connection((proxy.host, proxy.port) if proxy else (server.host, server.port), timeout)
+def _open(server: Server, proxy: Optional[Proxy], tls: Optional[ssl.SSLContext], timeout: float) -> Connected:
+    """Connect to the server, directly or through the proxy. The time begins after the lookup of the name."""
+    target = proxy or server
+    addresses = socket.getaddrinfo(target.host, target.port, 0, socket.SOCK_STREAM)
+    deadline = time.monotonic() + timeout
+    sock = _first_to_answer(addresses, deadline)
     try:
         sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls is None:
@@ -288,7 +292,30 @@ def _open(
         sock.close()
         raise
     connection.sock, connection.auto_open = sock, 0
-    return connection
+    # A handshake outlasts its timeout if the system's check of the certificate is slow. That time does not count.
+    now = time.monotonic()
+    return connection, deadline if now < deadline else now + timeout
+
+
+def _first_to_answer(addresses: Sequence[Tuple[int, int, int, str, Any]], deadline: float) -> socket.socket:
+    """Try each address. One that does not answer gets half of the time if there are others."""
+    failure = OSError("the name has no address")
+    for number, (family, kind, protocol, _, address) in enumerate(addresses, 1):
+        try:
+            with contextlib.ExitStack() as on_failure:
+                sock = on_failure.enter_context(socket.socket(family, kind, protocol))
+                sock.settimeout(_left(deadline) / (1 if number == len(addresses) else 2))
+                sock.connect(address)
+                sock.settimeout(_left(deadline))
+                on_failure.pop_all()
+                return sock
+        except OSError as error:
+            failure = error
+    raise failure
+
+
+def _left(deadline: float) -> float:
+    return max(deadline - time.monotonic(), 0.05)
 
 
 def _is_dropped(connection: http.client.HTTPConnection) -> bool:
@@ -305,7 +332,7 @@ def _is_dropped(connection: http.client.HTTPConnection) -> bool:
 
 def _set_deadline(connection: http.client.HTTPConnection, deadline: float) -> None:
     if connection.sock is not None:
-        connection.sock.settimeout(max(deadline - time.monotonic(), 0.05))
+        connection.sock.settimeout(_left(deadline))
 
 
 def _read(answer: http.client.HTTPResponse, deadline: float) -> Response:

@@ -60,11 +60,13 @@ class Authorities:
             self._context = self._trusting_only(*self._only[0]) if self._only else self._trusting_system()
         return self._context
 
-    def switch(self) -> bool:
-        """After a certificate was not trusted: use the other context from now on. Return whether there is one."""
-        if self._spare is not None:
+    def instead_of(self, failed: Optional[ssl.SSLContext]) -> Optional[ssl.SSLContext]:
+        """`failed` has not trusted a certificate: return the other context, if there is one, and use it from now on."""
+        if self._spare is None:
+            return None
+        if self._context is failed:
             self._context, self._spare = self._spare, self._context
-        return self._spare is not None
+        return self._context
 
     def _trusting_only(self, name: str, path: Path) -> ssl.SSLContext:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)

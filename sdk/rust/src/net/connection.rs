@@ -141,6 +141,11 @@ impl Connection {
         Ok(self)
     }
 
+    /// When the time of its first call ends. That time began after the lookup of the name and a slow check.
+    pub(super) const fn deadline(&self) -> Instant {
+        self.socket.deadline
+    }
+
     pub(super) const fn socket(&self) -> &TcpStream {
         &self.socket.stream
     }

@@ -208,7 +208,7 @@ impl Transport {
         }
     }
 
-    /// Unless the application has a spare, the time that connecting takes moves the deadline.
+    /// Unless the application has a spare, the lookup of the name and a slow check of the certificate move the deadline.
     fn connect(&mut self, index: usize, route: &Route, deadline: &mut Instant) -> Result<Connection, Error> {
         let (server, timeout) = (&self.servers[index], deadline.saturating_duration_since(Instant::now()));
         let dial = Dial {
@@ -220,7 +220,7 @@ impl Transport {
         let connected = if self.has_spare {
             self.late[index].within_timeout(dial)
         } else {
-            (self.late[index].wait(&dial)).inspect(|_| *deadline = Instant::now() + timeout)
+            (self.late[index].wait(&dial)).inspect(|connection| *deadline = connection.deadline().max(*deadline))
         };
         connected.map_err(|failure| match failure {
             Failure::Io(error) => self.explain(index, route, &error),

@@ -31,7 +31,7 @@ pub(crate) struct Activity {
 struct State {
     /// The number of requests that are being answered.
     requests: usize,
-    /// How many of these requests still lack a part of their body.
+    /// How many of these requests wait for a part of their body.
     incomplete: usize,
     /// The number of response bodies that are being sent.
     bodies: usize,
@@ -158,7 +158,7 @@ impl Activity {
     }
 }
 
-/// A request whose body has not arrived completely.
+/// A request that waits for a part of its body.
 #[derive(Debug)]
 pub(crate) struct Receiving(Arc<Activity>);
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// What an open TLS connection takes, rounded up.
+/// What an idle TLS connection takes, rounded up.
 const CONNECTION_BYTES: u64 = 32 << 10;
 
 /// Connections may take one part in this many of a node's memory.
@@ -41,6 +41,8 @@ pub enum LimitedBy {
     Setting,
     Memory,
     Descriptors,
+    /// The fixed limit of the port for probes and metrics.
+    OpsPort,
 }
 
 impl LimitedBy {
@@ -50,6 +52,7 @@ impl LimitedBy {
             Self::Setting => "Raise limits.connections_max",
             Self::Memory => "Give the node more memory",
             Self::Descriptors => "Allow the node more open files (`ulimit -n`, or LimitNOFILE= of the service)",
+            Self::OpsPort => "This was at ops.listen, which only probes and monitoring should reach",
         }
     }
 }
@@ -84,16 +87,17 @@ impl ServeLimits {
         self.at_most(left, LimitedBy::Descriptors)
     }
 
-    /// One address then gets at most half of the connections.
+    /// The limit for one address is reduced in proportion.
     fn at_most(self, connections: u64, limited_by: LimitedBy) -> Self {
-        let connections_max = usize::try_from(connections).unwrap_or(usize::MAX).max(2);
+        let connections_max = usize::try_from(connections).unwrap_or(usize::MAX).max(1);
         if connections_max >= self.connections_max {
             return self;
         }
+        let per_source = self.connections_per_source_max.saturating_mul(connections_max) / self.connections_max;
         Self {
             connections_max,
             limited_by,
-            connections_per_source_max: self.connections_per_source_max.min(connections_max / 2),
+            connections_per_source_max: per_source.max(1),
             ..self
         }
     }
@@ -107,10 +111,10 @@ mod tests {
     fn connections_leave_memory_and_descriptors_for_other_uses() {
         for (memory_mib, descriptors, expected) in [
             (4_096, 65_536, (16_384, 4_096, LimitedBy::Setting)),
-            (1_024, 65_536, (4_096, 2_048, LimitedBy::Memory)),
-            (1_024, 1_024, (640, 320, LimitedBy::Descriptors)),
-            (4_096, 256, (64, 32, LimitedBy::Descriptors)),
-            (4_096, 1, (2, 1, LimitedBy::Descriptors)),
+            (1_024, 65_536, (4_096, 1_024, LimitedBy::Memory)),
+            (1_024, 1_024, (640, 160, LimitedBy::Descriptors)),
+            (4_096, 256, (64, 16, LimitedBy::Descriptors)),
+            (4_096, 1, (1, 1, LimitedBy::Descriptors)),
         ] {
             let limits = ServeLimits::default().within_memory(memory_mib << 20);
             let limits = limits.within_descriptors(descriptors);

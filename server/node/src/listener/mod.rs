@@ -183,7 +183,7 @@ pub async fn serve(
                         yield_now().await;
                     }
                 }
-                Err(why) => shared.report_refusal(why, address, from),
+                Err(why) => shared.report_refusal(why, from),
             },
         }
     }
@@ -259,28 +259,18 @@ impl Shared {
         });
     }
 
-    fn report_refusal(&self, why: NoPlace, listener: SocketAddr, from: SocketAddr) {
-        let (limits, port) = (&self.limits, listener.port());
+    fn report_refusal(&self, why: NoPlace, from: SocketAddr) {
+        let (limits, remedy) = (&self.limits, self.limits.limited_by.remedy());
         let (reason, explanation) = match why {
-            NoPlace::Full => {
-                let (max, remedy) = (limits.connections_max, limits.limited_by.remedy());
-                (
-                    "full",
-                    format!("all {max} connections to port {port} were in use. {remedy}"),
-                )
-            }
+            NoPlace::Full => (
+                "full",
+                format!("all {} connections were in use. {remedy}", limits.connections_max),
+            ),
             NoPlace::FullForSource => {
                 let (max, source) = (limits.connections_per_source_max, source_of(from.ip()));
-                let remedy = if limits.limited_by != LimitedBy::Setting && max == limits.connections_max / 2 {
-                    limits.limited_by.remedy()
-                } else {
-                    "Raise limits.connections_per_source_max"
-                };
-                let problem = format!("all {max} connections that {source} may have to port {port} were in use");
-                (
-                    "full_for_source",
-                    format!("{problem}. {remedy}, unless that address floods the node"),
-                )
+                let problem = format!("all {max} connections that {source} may have were in use");
+                let remedy = "Unless that address floods the node, raise limits.connections_per_source_max";
+                ("full_for_source", format!("{problem}. {remedy}"))
             }
         };
         tracing::warn!("refused a connection: {explanation}");

@@ -1,4 +1,4 @@
-//! The body of a request: notes when it is complete, and discards the rest if the request was answered before that.
+//! The body of a request: notes when its handler waits for it, and discards the rest if the request was answered before that.
 //!
 //! Most clients send the whole body before they read. If the connection were closed under them, they would see a broken
 //! pipe instead of the answer.
@@ -6,7 +6,7 @@
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll};
 use std::time::Duration;
 
 use axum::body::{Body, Bytes};
@@ -32,8 +32,9 @@ pub(super) fn watched_body(request: Request<Incoming>, activity: &Arc<Activity>)
     request.map(|body| {
         Body::new(WatchedBody {
             body: Some(body),
-            receiving: Some(activity.receiving()),
-            discarded_for: discards.then(|| Arc::clone(activity)),
+            activity: Arc::clone(activity),
+            receiving: None,
+            discards,
         })
     })
 }
@@ -41,8 +42,10 @@ pub(super) fn watched_body(request: Request<Incoming>, activity: &Arc<Activity>)
 struct WatchedBody {
     /// `None` only while it is dropped.
     body: Option<Incoming>,
+    activity: Arc<Activity>,
+    /// Set while the handler waits for the client.
     receiving: Option<Receiving>,
-    discarded_for: Option<Arc<Activity>>,
+    discards: bool,
 }
 
 impl http_body::Body for WatchedBody {
@@ -51,11 +54,13 @@ impl http_body::Body for WatchedBody {
 
     fn poll_frame(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<hyper::Result<Frame<Bytes>>>> {
         let body = self.body.as_mut();
-        let frame = ready!(body.map_or(Poll::Ready(None), |body| Pin::new(body).poll_frame(cx)));
-        if frame.is_none() || self.is_end_stream() {
+        let frame = body.map_or(Poll::Ready(None), |body| Pin::new(body).poll_frame(cx));
+        if frame.is_ready() {
             self.receiving = None;
+        } else if self.receiving.is_none() {
+            self.receiving = Some(self.activity.receiving());
         }
-        Poll::Ready(frame)
+        frame
     }
 
     fn is_end_stream(&self) -> bool {
@@ -69,11 +74,11 @@ impl http_body::Body for WatchedBody {
 
 impl Drop for WatchedBody {
     fn drop(&mut self) {
-        if let Some(body) = self.body.take_if(|body| !body.is_end_stream())
-            && let Some(activity) = self.discarded_for.take()
+        if self.discards
+            && let Some(body) = self.body.take_if(|body| !body.is_end_stream())
             && let Ok(runtime) = Handle::try_current()
         {
-            runtime.spawn(discard(body, activity));
+            runtime.spawn(discard(body, Arc::clone(&self.activity)));
         }
     }
 }
