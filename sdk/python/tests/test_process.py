@@ -229,6 +229,28 @@ def test_a_forked_child_may_acquire_a_separate_seat(realtime: FakeUsher) -> None
 
 
 @pytest.mark.not_on_windows("it has no fork")
+def test_a_fork_waits_for_a_log_line_that_the_client_is_writing(realtime: FakeUsher) -> None:
+    source = """
+import logging, os, threading, time, usher_client
+stream_lock, writing = threading.Lock(), threading.Event()
+
+class Slow(logging.Handler):
+    def emit(self, record):
+        with stream_lock:
+            writing.set()
+            time.sleep(0.1)
+
+logging.basicConfig(level="INFO", handlers=[Slow()])
+with usher_client.seat():
+    writing.wait()
+    if os.fork() == 0:
+        os._exit(stream_lock.locked())
+    print(os.wait()[1])
+"""
+    assert Program(source, realtime.environment).end() == (0, "0\n", "")
+
+
+@pytest.mark.not_on_windows("it has no fork")
 def test_a_child_forked_during_an_acquire_can_acquire(realtime: FakeUsher) -> None:
     source = """
 import os, threading, usher_client

@@ -5,10 +5,13 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import logging
+import os
 import threading
 from typing import Any, Callable, Iterator, List
 
 WARNINGS_MAX = 16
+# How long a fork waits for a line. A handler may be waiting for the thread that forks.
+_FORK_WAITS_SECONDS = 2.0
 
 
 def _encodable(text: str) -> str:
@@ -21,6 +24,33 @@ def _escape(record: logging.LogRecord) -> bool:
     if _encodable(text) != text:
         record.msg, record.args = _encodable(text), ()
     return True
+
+
+class _WholeLines:
+    """Keeps a fork out of a line. The child would inherit the locked stream, and hang when it flushes at its exit."""
+
+    def __init__(self, logger: logging.Logger) -> None:
+        self._lock, self._handle = threading.RLock(), logger.handle
+        logger.handle = self._locked  # type: ignore[method-assign]
+        os.register_at_fork(before=self._before, after_in_parent=self._in_parent, after_in_child=self._in_child)
+
+    def _locked(self, record: logging.LogRecord) -> None:
+        with self._lock:
+            self._handle(record)
+
+    def _before(self) -> None:
+        self._lock.acquire(timeout=_FORK_WAITS_SECONDS)
+
+    def _in_parent(self) -> None:
+        with contextlib.suppress(RuntimeError):
+            self._lock.release()
+
+    def _in_child(self) -> None:
+        self._lock = threading.RLock()
+
+
+if hasattr(os, "register_at_fork"):
+    _WholeLines(logging.getLogger("usher_client"))
 
 
 class _Log(threading.local):
