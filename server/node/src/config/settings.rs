@@ -297,7 +297,7 @@ settings! {
         idle_seconds: Count<10, 7_200> = ServeLimits::default().idle_max.as_secs(),
         /// Maximum number of concurrent connections to the API; at most 4 for each MiB of memory. At the limit, a new connection replaces an idle one.
         connections_max: Count<1, 1_000_000> = ServeLimits::default().connections_max,
-        /// Maximum number of concurrent connections to the API from one IP address.
+        /// Maximum number of concurrent connections to the API from one IP address, unless that is a trusted proxy.
         connections_per_source_max: Count<1, 1_000_000> = ServeLimits::default().connections_per_source_max,
         /// Refusals per hour that are recorded for one license, plus one per seat. Further ones are only counted.
         refusals_per_hour: Count<1, 100_000_000> = CustomerLimits::default().refusals_per_hour,

@@ -35,6 +35,8 @@ struct State {
     incomplete: usize,
     /// The number of response bodies that are being sent.
     bodies: usize,
+    /// How many of these bodies wait for the server's next part, as streams do.
+    producing: usize,
     /// When the client last took bytes.
     sent_at: Instant,
     /// Whether the server has bytes that the client does not take.
@@ -54,6 +56,7 @@ impl Activity {
             requests: 0,
             incomplete: 0,
             bodies: 0,
+            producing: 0,
             sent_at: now,
             is_blocked: false,
             active_at: now,
@@ -106,14 +109,11 @@ impl Activity {
     /// From when the connection counts as idle; `None` while the client waits for the server.
     fn idle_from(&self) -> Option<Instant> {
         let state = self.state();
-        let is_between_requests = state.requests == 0 && state.head_since.is_none();
+        let is_between_requests = (state.requests, state.bodies) == (0, 0) && state.head_since.is_none();
         if state.is_blocked {
             Some(state.sent_at + CLIENT_WAIT_MAX)
-        } else if state.requests > state.incomplete {
+        } else if state.requests > state.incomplete || state.producing > 0 {
             None
-        } else if state.bodies > 0 {
-            // A stream sends a keep-alive more often. An HTTP/2 client can stop a body without blocking the socket.
-            Some(state.active_at + self.head_within)
         } else if is_between_requests && state.version.is_some_and(|version| version < Version::HTTP_2) {
             Some(state.active_at)
         } else {
@@ -182,6 +182,7 @@ impl Answering {
         Sending {
             body,
             activity: Arc::clone(&self.0),
+            is_producing: false,
         }
     }
 }
@@ -191,12 +192,14 @@ impl Answering {
 pub(crate) struct Sending {
     body: Body,
     activity: Arc<Activity>,
+    is_producing: bool,
 }
 
 impl Drop for Sending {
     fn drop(&mut self) {
         let mut state = self.activity.state();
         state.bodies -= 1;
+        state.producing -= usize::from(self.is_producing);
         state.active_at = Instant::now();
     }
 }
@@ -210,9 +213,10 @@ impl http_body::Body for Sending {
         cx: &mut Context<'_>,
     ) -> Poll<Option<Result<http_body::Frame<Bytes>, axum::Error>>> {
         let frame = Pin::new(&mut self.body).poll_frame(cx);
-        if frame.is_ready() {
-            self.activity.state().active_at = Instant::now();
-        }
+        let was_producing = std::mem::replace(&mut self.is_producing, frame.is_pending());
+        let mut state = self.activity.state();
+        state.producing = state.producing + usize::from(self.is_producing) - usize::from(was_producing);
+        state.active_at = Instant::now();
         frame
     }
 
@@ -298,6 +302,7 @@ impl AsyncWrite for Watched {
 #[cfg(test)]
 mod tests {
     use futures::FutureExt;
+    use http_body::Body as _;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
     use super::*;
@@ -355,8 +360,14 @@ mod tests {
         assert_eq!(activity.idle_from(), soon, "a part of the body");
         drop(receiving);
         assert_eq!(activity.idle_from(), None);
-        let sending = answering.sending(Body::from("data"));
-        assert_eq!(activity.idle_from(), Some(now + HEAD_WITHIN));
+        let mut sending = answering.sending(Body::from_stream(futures::stream::pending::<io::Result<Bytes>>()));
+        assert_eq!(activity.idle_from(), soon, "an HTTP/2 client gives the body no room");
+        assert!(
+            poll_fn(|cx| Pin::new(&mut sending).poll_frame(cx))
+                .now_or_never()
+                .is_none()
+        );
+        assert_eq!(activity.idle_from(), None, "a quiet stream");
         drop(sending);
         assert_eq!(activity.idle_from(), Some(now));
     }

@@ -123,7 +123,8 @@ impl Connections {
             is_proxy: self.proxies.contains(address),
         };
         let mut table = self.table();
-        let own = table.by_source.get(&source);
+        // A proxy carries the calls of many addresses.
+        let own = table.by_source.get(&source).filter(|_| !source.is_proxy);
         let loser = if let Some(own) = own.filter(|own| own.open.len() >= self.limits.connections_per_source_max) {
             Some(own.rank(source).ok_or(NoPlace::FullForSource)?.source)
         } else if table.open >= self.limits.connections_max {
@@ -259,7 +260,7 @@ mod tests {
     fn replaced(open: &[(u8, Admitted)], from: u8) -> Result<Option<usize>, NoPlace> {
         let of = |source: u8| open.iter().filter(|(other, _)| *other == source).count();
         let idle = (open.iter().enumerate()).filter_map(|(at, (source, it))| Some((at, *source, it.place.idle_since?)));
-        if of(from) >= PER_SOURCE_MAX {
+        if from != PROXY && of(from) >= PER_SOURCE_MAX {
             let own = idle.filter(|(_, source, _)| *source == from);
             let longest = own.min_by_key(|(.., since)| *since);
             return longest.map(|(at, ..)| Some(at)).ok_or(NoPlace::FullForSource);
