@@ -295,7 +295,7 @@ settings! {
         failed_lookups_per_minute: Count<1, 1_000_000> = ApiLimits::default().failed_lookups_per_minute,
         /// An unused connection is closed after this time. Set more than a load balancer keeps its connections open.
         idle_seconds: Count<10, 7_200> = ServeLimits::default().idle_max.as_secs(),
-        /// Maximum number of concurrent connections to the API; at most 4 for each MiB of memory. At the limit, a new connection replaces an idle one.
+        /// Maximum number of connections to the API, at most 4 for each MiB of memory. A further one replaces an idle one.
         connections_max: Count<1, 1_000_000> = ServeLimits::default().connections_max,
         /// Maximum number of concurrent connections to the API from one IP address, unless that is a trusted proxy.
         connections_per_source_max: Count<1, 1_000_000> = ServeLimits::default().connections_per_source_max,
