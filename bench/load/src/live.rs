@@ -3,7 +3,7 @@
 //!
 //! Heartbeats are distributed evenly: session `i` of `n` is due at `i / n` of each interval. A session therefore needs
 //! memory for its id only, about 30 MB for a million sessions. A heartbeat that is missed is repeated as the SDKs do, by
-//! a task of its own, so that all applications can come back at once after an outage.
+//! a separate task, so that all applications can come back at once after an outage.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};

@@ -70,7 +70,7 @@ impl Activity {
         })
     }
 
-    /// Waits until the connection has timed out, and meanwhile tells `set_idle` since when it is idle. Poll it after the
+    /// Waits until the connection has timed out, and meanwhile reports to `set_idle` since when it is idle. Poll it after the
     /// connection. The timer is reset only if it has fired or would fire too late, so busy connections do not touch it.
     pub(crate) async fn timed_out(&self, mut set_idle: impl FnMut(Option<Instant>)) {
         let mut timer = pin!(sleep(CLIENT_WAIT_MAX));
