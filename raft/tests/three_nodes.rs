@@ -102,8 +102,9 @@ impl Cluster3 {
             all.join(None).await;
         }
         let cluster = all.cluster(0);
+        // On a busy machine, another node may have become the leader.
         wait_for("three voters of which one may be lost", async || {
-            cluster.status().tolerance() == Some(1)
+            cluster.status_by_leader().await.tolerance() == Some(1)
         })
         .await;
         all
