@@ -75,9 +75,9 @@ def run(usher: Path, build: Path, connection: str, applications: int, seconds: i
         result = {"applications": applications, "errors": told["beating"]["errors"]}
         result |= {name: told[f"heartbeats_{name}"] for name in ("kept", "late", "repeated", "unanswered")}
         result["lost"] = told["sessions_lost"]
-        if not fault:
+        if not fault and not result["errors"]:
             result |= costs(cluster, told, written)
-        elif told["recovered_at"]:
+        if fault and told["recovered_at"]:
             result["back_seconds"] = datetime.datetime.fromisoformat(told["recovered_at"]).timestamp() - back_at
     print(json.dumps(result), file=sys.stderr)
     return result
@@ -89,7 +89,7 @@ def costs(cluster: Cluster, told: Json, written_before: int) -> Json:
     seconds = {it["process"]: it["cpu_seconds"] for it in processes}
     p99s = [p99 for p99 in told["beating"]["history"]["p99_ms"] if p99 is not None]
     return {
-        "load_us_per_call": round(seconds.pop("load") / calls * 1e6),
+        "load_us_per_call": round(seconds.pop("usher bench") / calls * 1e6),
         "nodes_us_per_call": round(sum(seconds.values()) / calls * 1e6),
         "bytes_per_call": (sum(node.bytes_written() for node in cluster.nodes) - written_before) // calls,
         "resident_bytes": max(node.memory() for node in cluster.nodes),

@@ -150,7 +150,7 @@ def live(usher: Path, nodes: Cluster, sessions: int, seconds: int) -> dict[str, 
     return {
         "sessions": told["sessions"],
         "calls_per_second_while_acquiring": told["acquiring"]["rate"],
-        "resident_bytes": [process["resident_bytes"] for process in before if process["process"] != "load"],
+        "resident_bytes": [process["resident_bytes"] for process in before if process["process"] != "usher bench"],
         "restart_seconds": statistics.median(restarts),
         "each_restart_seconds": restarts,
         "empty_node_ready_seconds": ready,
