@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import socket
 import ssl
 import subprocess
 import sys
@@ -102,6 +103,11 @@ def test_live_sessions_repeat_their_heartbeats_after_an_outage(node: Server) -> 
         assert load.stdout and load.stderr
         assert any("are live" in line for line in load.stderr)
         node.kill()
+        # The node could be back before the next heartbeat, so it stays away until one is missed.
+        host, _, port = node.addresses.api.rpartition(":")
+        with socket.create_server((host, int(port))) as away:
+            away.settimeout(60)
+            away.accept()[0].close()
         node.start()
         told = json.load(load.stdout)
     assert (told["heartbeats_repeated"] > 0, told["sessions_lost"]) == (True, 0), told
