@@ -30,7 +30,7 @@ DEBIAN_git := git=git
 DEBIAN_bindfs := bindfs=bindfs
 DEBIAN_perf := linux-perf=perf binutils=nm
 DEBIAN_valgrind := valgrind=valgrind strace=strace
-DEBIAN_classic-server = redis-server=redis-server $(if $(shell command -v initdb),,postgresql)
+DEBIAN_classic-server = redis-server=redis-server nginx-light=/usr/sbin/nginx openssl=openssl $(if $(shell command -v initdb),,postgresql)
 # The prerequisite for a list of purposes, such as $(LANGUAGES). Those without a line need no package.
 debian = debian/$(subst $() ,+,$(strip $(1)))
 

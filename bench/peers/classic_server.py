@@ -9,13 +9,12 @@ import secrets
 import shutil
 import signal
 import subprocess
-import urllib.error
-import urllib.request
 from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 
 from needs import Needs
-from processes import running, wait_until_ready
+from processes import listens, running, wait_until_ready
 from settings import PEERS, Settings
 from usher_kit import Failed, reserve_ports
 
@@ -65,7 +64,7 @@ def classic(settings: Settings, needs: Needs, data: Path, license_key: str) -> I
             worker = parts.enter_context(running(command, log, cwd=PEERS, environment=environment))
             workers.append(worker)
             urls.append(f"http://127.0.0.1:{port}")
-            wait_until_ready(lambda: answers(urls[-1]), "uvicorn", worker, log)
+            wait_until_ready(partial(listens, port), "uvicorn", worker, log)
         yield [redis.pid, postgres.pid, *(worker.pid for worker in workers)], urls
         _check_records(_psql(needs, sockets, "usher_classic", COUNTS))
 
@@ -87,13 +86,31 @@ def _check_records(report: str) -> None:
         )
 
 
-def answers(url: str) -> bool:
-    """Whether a server answers there."""
-    try:
-        with urllib.request.urlopen(f"{url}/", timeout=2):
-            return True
-    except urllib.error.HTTPError:
-        return True
+@contextlib.contextmanager
+def nginx(urls: list[str], identity: Path, data: Path) -> Iterator[tuple[int, str]]:
+    """The process id and the URL of an nginx that ends TLS, and keeps its connections to the workers."""
+    program = shutil.which("nginx") or "/usr/sbin/nginx"
+    port, log, settings = reserve_ports()[0], data / "nginx.log", data / "nginx.conf"
+    workers = "".join(f"server {url.removeprefix('http://')}; " for url in urls)
+    folders = "".join(
+        f"{kind}_temp_path {data}/{kind}; " for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+    )
+    settings.write_text(f"""
+        daemon off; worker_processes auto; pid {data}/nginx.pid;
+        events {{ worker_connections 4096; }}
+        http {{
+            access_log off; {folders}
+            upstream workers {{ {workers} keepalive 256; keepalive_requests 1000000; }}
+            server {{
+                listen 127.0.0.1:{port} ssl backlog=4096;
+                ssl_protocols TLSv1.3; ssl_session_tickets off; ssl_certificate {identity}; ssl_certificate_key {identity};
+                location / {{ proxy_pass http://workers; proxy_http_version 1.1; proxy_set_header Connection ""; }}
+            }}
+        }}
+    """)
+    with running([program, "-e", "stderr", "-c", settings], log) as process:
+        wait_until_ready(partial(listens, port), "nginx", process, log)
+        yield process.pid, f"https://127.0.0.1:{port}"
 
 
 @contextlib.contextmanager

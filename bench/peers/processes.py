@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
+import socket
 import subprocess
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
@@ -68,6 +69,12 @@ def wait_until_ready(ready: Callable[[], bool], what: str, process: subprocess.P
         return False
 
     usher_kit.until(is_ready, f"{what} is ready")
+
+
+def listens(port: int) -> bool:
+    """Raises `OSError` unless a server accepts connections there."""
+    with socket.create_connection(("127.0.0.1", port), timeout=2):
+        return True
 
 
 def cpu_seconds(roots: Sequence[int]) -> float:

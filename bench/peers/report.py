@@ -15,6 +15,11 @@ from settings import PEERS, Settings
 CALLS = ("acquire", "heartbeat", "release")
 
 WHAT = {
+    "usher-tls": "usher, each call on a new TLS connection",
+    "etcd-tls": "etcd, each call on a new TLS connection",
+    "classic-tls": "the classic server behind nginx, each call on a new TLS connection",
+    "floor-tls": "the floor with rustls, each call on a new TLS connection",
+    "before-tls": "a build of usher in BEFORE, each call on a new TLS connection",
     "usher": "3 nodes; each change on the disks of 2; signed, audited",
     "etcd": "3 nodes; each change on the disks of 2; not signed, not audited",
     "usher-spread": "usher with clients on all nodes instead of the leader",
@@ -56,8 +61,7 @@ def summary(rounds: dict[str, list[dict[str, Any]]]) -> dict[str, dict[str, Any]
             "errors": sum(sum(run["errors"].values()) for run in runs),
             "cpu_us_per_call": {who: round(median(runs, "cpu_us_per_call", who), 1) for who in ("system", "load")},
         }
-        if "usher" in rounds:
-            ours = rounds["usher"]
+        if ours := rounds.get("usher-tls" if name.endswith("-tls") else "usher"):
             rows[name]["usher_ratio"] = round(ratio(ours, runs), 2)
             spent = median(runs, "cpu_us_per_call", "system") / median(ours, "cpu_us_per_call", "system")
             rows[name]["cpu_ratio"] = round(spent, 2)
@@ -76,7 +80,7 @@ def table(rows: dict[str, dict[str, Any]]) -> str:
             line += f" {latency:>21}"
         cpu = row["cpu_us_per_call"]
         line += f" {row['errors']:6} {cpu['system']:11.0f} {cpu['load']:7.0f}"
-        if name != "usher" and "usher_ratio" in row:
+        if name not in ("usher", "usher-tls") and "usher_ratio" in row:
             line += "".join(f" {row[by]:7.2f} x" for by in ("usher_ratio", "cpu_ratio"))
         lines.append(line)
     return "\n".join(lines)

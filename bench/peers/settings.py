@@ -9,7 +9,19 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PEERS = Path(__file__).resolve().parent
-SYSTEMS = ("usher", "etcd", "usher-spread", "etcd-spread", "classic", "floor")
+# With `-tls`, each call has a new TLS connection. With `-spread`, the clients use all nodes.
+SYSTEMS = (
+    "usher-tls",
+    "etcd-tls",
+    "classic-tls",
+    "floor-tls",
+    "usher",
+    "etcd",
+    "usher-spread",
+    "etcd-spread",
+    "classic",
+    "floor",
+)
 
 
 @dataclass(frozen=True)
@@ -33,8 +45,8 @@ class Settings:
 
     @property
     def programs(self) -> set[str]:
-        """The systems, regardless of where their clients connect."""
-        return {name.removesuffix("-spread") for name in self.systems}
+        """The systems, regardless of how their clients connect."""
+        return {name.partition("-")[0] for name in self.systems}
 
     @classmethod
     def of_environment(cls) -> Settings:
@@ -44,7 +56,7 @@ class Settings:
         before = {f"before{number}": Path(path).absolute() for number, path in enumerate(paths, 1)}
         return cls(
             systems=_systems(os.environ.get("SYSTEMS") or ",".join(SYSTEMS))
-            + tuple(name + clients for name in before for clients in ("", "-spread")),
+            + tuple(name + clients for name in before for clients in ("-tls", "", "-spread")),
             before=before,
             clients=_count("CLIENTS", 64),
             duration=_duration("DURATION", "10s"),

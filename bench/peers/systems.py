@@ -5,15 +5,17 @@ from __future__ import annotations
 import contextlib
 import json
 import secrets
+import ssl
 import urllib.request
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
-from classic_server import answers, classic
+from certificate import make_certificate
+from classic_server import classic, nginx
 from needs import Needs
-from processes import running, wait_until_ready
+from processes import listens, running, wait_until_ready
 from settings import Settings
 from usher_kit import Cluster, reserve_ports
 
@@ -29,16 +31,16 @@ class System:
 
 def start(name: str, settings: Settings, needs: Needs, data: Path) -> contextlib.AbstractContextManager[System]:
     """Start a system and stop it at the end of the block."""
-    if build := settings.before.get(name.removesuffix("-spread")):
-        return _usher(settings, needs, data, spread=name.endswith("-spread"), build=build)
+    program, _, load = name.partition("-")
     starts = {"usher": _usher, "etcd": _etcd, "classic": _classic, "floor": _floor}
-    starts |= {"usher-spread": partial(_usher, spread=True), "etcd-spread": partial(_etcd, spread=True)}
-    return starts[name](settings, needs, data)
+    starts |= {name: partial(_usher, build=build) for name, build in settings.before.items()}
+    return starts[program](settings, needs, data, load)
 
 
-def _bench(settings: Settings, needs: Needs, urls: list[str]) -> list[str | Path]:
-    """`usher bench`, for all systems with usher's calls."""
-    return [needs.usher, "bench", "--url", ",".join(urls), "-o", "json", *_amount(settings)]
+def _bench(settings: Settings, needs: Needs, urls: list[str], ca: str | Path | None) -> list[str | Path]:
+    """`usher bench`, for all systems with usher's calls. With `ca`, each call has a new TLS connection."""
+    tls = ["--cacert", ca, "--connection", "close"] if ca else []
+    return [needs.usher, "bench", "--url", ",".join(urls), "-o", "json", *_amount(settings), *tls]
 
 
 def _amount(settings: Settings) -> list[str]:
@@ -46,20 +48,22 @@ def _amount(settings: Settings) -> list[str]:
 
 
 @contextlib.contextmanager
-def _usher(
-    settings: Settings, needs: Needs, data: Path, *, spread: bool = False, build: Path | None = None
-) -> Iterator[System]:
+def _usher(settings: Settings, needs: Needs, data: Path, load: str, *, build: Path | None = None) -> Iterator[System]:
     """Three nodes, as `usher demo` starts them. All builds get the same load."""
     with Cluster(build or needs.usher, data / "cluster") as cluster:
-        load = _bench(settings, needs, cluster.urls) + (["--spread"] if spread else [])
-        yield System(
-            [node.pid for node in cluster.nodes], load, {"USHER_LICENSE_KEY": cluster.facts["bulk_license_key"]}
-        )
+        if load == "tls":
+            cluster.use_tls()
+        command = _bench(settings, needs, cluster.urls, cluster.variables.get("USHER_CACERT"))
+        command += ["--spread"] if load == "spread" else []
+        key = cluster.facts["bulk_license_key"]
+        yield System([node.pid for node in cluster.nodes], command, {"USHER_LICENSE_KEY": key})
 
 
 @contextlib.contextmanager
-def _etcd(settings: Settings, needs: Needs, data: Path, *, spread: bool = False) -> Iterator[System]:
+def _etcd(settings: Settings, needs: Needs, data: Path, load: str) -> Iterator[System]:
     """Three nodes with etcd's default settings."""
+    tls = make_certificate(data) if load == "tls" else None
+    scheme, trust = ("https", ssl.create_default_context(cafile=tls.ca)) if tls else ("http", None)
     ports = reserve_ports()[:6]
     clients = [f"127.0.0.1:{port}" for port in ports[:3]]
     peers = [f"http://127.0.0.1:{port}" for port in ports[3:]]
@@ -70,42 +74,48 @@ def _etcd(settings: Settings, needs: Needs, data: Path, *, spread: bool = False)
             log = data / f"etcd-{at}.log"
             command = [
                 *(needs.etcd, "--name", f"node{at}", "--data-dir", data / f"etcd-{at}"),
-                *("--listen-client-urls", f"http://{client}", "--advertise-client-urls", f"http://{client}"),
+                *("--listen-client-urls", f"{scheme}://{client}", "--advertise-client-urls", f"{scheme}://{client}"),
+                *(("--cert-file", tls.identity, "--key-file", tls.identity) if tls else ()),
                 *("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer),
                 *("--initial-cluster", members, "--initial-cluster-token", data.name, "--log-level", "warn"),
             ]
             started.append((nodes.enter_context(running(command, log)), client, log))
+
+        def get(client: str, path: str) -> bytes:
+            with urllib.request.urlopen(f"{scheme}://{client}/{path}", timeout=2, context=trust) as answer:
+                return answer.read()
+
+        def has_leader(client: str) -> bool:
+            return json.loads(get(client, "health"))["health"] == "true"
+
         for process, client, log in started:
-            wait_until_ready(lambda client=client: _healthy(client), f"etcd at {client}", process, log)
-        used = [client for client in clients if spread or _leads(client)]
-        load = [needs.etcd_driver, "--endpoints", ",".join(used), *_amount(settings)]
-        yield System([process.pid for process, _, _ in started], load)
-
-
-def _leads(client: str) -> bool:
-    """Whether an etcd node is the leader."""
-    with urllib.request.urlopen(f"http://{client}/metrics", timeout=2) as answer:
-        return b"etcd_server_is_leader 1" in answer.read().splitlines()
-
-
-def _healthy(client: str) -> bool:
-    """Whether an etcd node has a leader."""
-    with urllib.request.urlopen(f"http://{client}/health", timeout=2) as answer:
-        return json.load(answer)["health"] == "true"
+            wait_until_ready(partial(has_leader, client), f"etcd at {client}", process, log)
+        used = [
+            it for it in clients if load == "spread" or b"etcd_server_is_leader 1" in get(it, "metrics").splitlines()
+        ]
+        command = [needs.etcd_driver, "--endpoints", ",".join(used), *_amount(settings)]
+        yield System([process.pid for process, _, _ in started], command + (["--cacert", tls.ca] if tls else []))
 
 
 @contextlib.contextmanager
-def _classic(settings: Settings, needs: Needs, data: Path) -> Iterator[System]:
-    license_key = f"CLASSIC-{secrets.token_hex(12).upper()}"
-    with classic(settings, needs, data, license_key) as (pids, urls):
-        yield System(pids, _bench(settings, needs, urls), {"USHER_LICENSE_KEY": license_key})
+def _classic(settings: Settings, needs: Needs, data: Path, load: str) -> Iterator[System]:
+    variables = {"USHER_LICENSE_KEY": f"CLASSIC-{secrets.token_hex(12).upper()}"}
+    with classic(settings, needs, data, variables["USHER_LICENSE_KEY"]) as (pids, urls):
+        if load != "tls":
+            yield System(pids, _bench(settings, needs, urls, None), variables)
+            return
+        tls = make_certificate(data)
+        with nginx(urls, tls.identity, data) as (pid, url):
+            yield System([*pids, pid], _bench(settings, needs, [url], tls.ca), variables)
 
 
 @contextlib.contextmanager
-def _floor(settings: Settings, needs: Needs, data: Path) -> Iterator[System]:
+def _floor(settings: Settings, needs: Needs, data: Path, load: str) -> Iterator[System]:
     """One process that stores nothing."""
-    listen, log = f"127.0.0.1:{reserve_ports()[0]}", data / "floor.log"
-    with running([needs.floor, "--listen", listen], log) as process:
-        url = f"http://{listen}"
-        wait_until_ready(lambda: answers(url), "the floor", process, log)
-        yield System([process.pid], _bench(settings, needs, [url]), {"USHER_LICENSE_KEY": "FLOOR-00000"})
+    tls = make_certificate(data) if load == "tls" else None
+    port, log = reserve_ports()[0], data / "floor.log"
+    command = [needs.floor, "--listen", f"127.0.0.1:{port}", *(("--identity", tls.identity) if tls else ())]
+    with running(command, log) as process:
+        wait_until_ready(partial(listens, port), "the floor", process, log)
+        urls = [f"{'https' if tls else 'http'}://127.0.0.1:{port}"]
+        yield System([process.pid], _bench(settings, needs, urls, tls and tls.ca), {"USHER_LICENSE_KEY": "FLOOR-00000"})

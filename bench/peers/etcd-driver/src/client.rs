@@ -13,6 +13,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::measure::Measure;
 use crate::messages::{Compare, PutRequest, PutResponse, RequestOp, TxnRequest, TxnResponse};
+use crate::nodes::Nodes;
 use crate::wire::{Failure, Method, Wire};
 
 /// The prefix of all seat keys.
@@ -47,7 +48,7 @@ struct Held {
 struct Over;
 
 impl VirtualClient {
-    pub(crate) fn new(nodes: &Arc<[String]>, measure: Measure, number: usize, seats: u64) -> Self {
+    pub(crate) fn new(nodes: &Arc<Nodes>, measure: Measure, number: usize, seats: u64) -> Self {
         Self {
             wire: Wire::new(nodes, number),
             measure,

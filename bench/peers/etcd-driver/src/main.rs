@@ -1,12 +1,14 @@
 //! The load of `usher bench` for etcd: virtual clients that acquire, renew and release seats in a closed loop.
 //!
-//! `client` is a virtual client, `wire` its connection, `messages` the protocol, and `measure` records the results.
+//! `client` is a virtual client, `nodes` and `wire` its connection, `messages` the protocol, and `measure` records the results.
 
 mod client;
 mod measure;
 mod messages;
+mod nodes;
 mod wire;
 
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,6 +21,7 @@ use tokio::time::Instant;
 use client::{SEATS, SESSIONS, VirtualClient};
 use measure::{Measure, Span};
 use messages::{RangeRequest, RangeResponse};
+use nodes::Nodes;
 use wire::{Method, Wire};
 
 /// Measure how fast an etcd cluster acquires, renews and releases seats
@@ -29,6 +32,10 @@ struct Arguments {
     /// The nodes' client addresses, separated by commas
     #[arg(long, value_name = "HOST:PORT,…", value_delimiter = ',', required = true)]
     endpoints: Vec<String>,
+
+    /// Make a new TLS connection for each call, and trust the CA in this file
+    #[arg(long, value_name = "FILE")]
+    cacert: Option<PathBuf>,
 
     /// Number of concurrent clients
     #[arg(long, value_name = "N", default_value_t = 64)]
@@ -78,7 +85,7 @@ async fn main() -> anyhow::Result<()> {
         !arguments.duration.is_zero(),
         "--duration: expected a duration greater than zero"
     );
-    let nodes: Arc<[String]> = arguments.endpoints.clone().into();
+    let nodes = Arc::new(Nodes::new(arguments.endpoints.clone(), arguments.cacert.as_deref())?);
     let mut asking = Wire::new(&nodes, 0);
     let before = held(&mut asking).await?;
     ensure!(
@@ -87,7 +94,7 @@ async fn main() -> anyhow::Result<()> {
     );
 
     let measure = run(&arguments, &nodes).await?;
-    let report = measure.to_json(usize::try_from(arguments.clients)?, &nodes);
+    let report = measure.to_json(usize::try_from(arguments.clients)?, &nodes.addresses);
     println!("{}", json!({"runs": [report]}));
 
     let after = held(&mut asking).await?;
@@ -100,7 +107,7 @@ async fn main() -> anyhow::Result<()> {
 }
 
 /// Runs the clients and collects their results.
-async fn run(arguments: &Arguments, nodes: &Arc<[String]>) -> anyhow::Result<Measure> {
+async fn run(arguments: &Arguments, nodes: &Arc<Nodes>) -> anyhow::Result<Measure> {
     let begin = Instant::now() + arguments.warmup;
     let span = Span {
         begin,
@@ -108,11 +115,11 @@ async fn run(arguments: &Arguments, nodes: &Arc<[String]>) -> anyhow::Result<Mea
     };
     let mut clients = JoinSet::new();
     for number in 0..usize::try_from(arguments.clients)? {
-        let measure = Measure::new(span, nodes.len());
+        let measure = Measure::new(span, nodes.addresses.len());
         let client = VirtualClient::new(nodes, measure, number, arguments.seats);
         clients.spawn(client.live(arguments.heartbeats));
     }
-    let mut sum = Measure::new(span, nodes.len());
+    let mut sum = Measure::new(span, nodes.addresses.len());
     while let Some(seen) = clients.join_next().await {
         sum.add(&seen?);
     }

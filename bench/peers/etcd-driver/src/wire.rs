@@ -7,16 +7,12 @@ use std::time::Duration;
 
 use bytes::{BufMut, Bytes, BytesMut};
 use http_body_util::{BodyExt, Full};
-use hyper::client::conn::http2::{SendRequest, handshake};
 use hyper::header::{CONTENT_TYPE, HeaderMap, TE};
 use hyper::{Request, Uri};
-use hyper_util::rt::{TokioExecutor, TokioIo};
 use prost::Message;
-use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-/// The timeout for connecting.
-const CONNECT_WITHIN: Duration = Duration::from_secs(2);
+use crate::nodes::{Nodes, Sender};
 
 /// The timeout for a call.
 const ANSWER_WITHIN: Duration = Duration::from_secs(10);
@@ -65,17 +61,17 @@ impl Failure {
 
 /// A connection that is opened when it is needed.
 pub(crate) struct Wire {
-    nodes: Arc<[String]>,
+    nodes: Arc<Nodes>,
     at: usize,
-    open: Option<SendRequest<Full<Bytes>>>,
+    open: Option<Sender>,
 }
 
 impl Wire {
     /// Clients are distributed over the nodes by their number.
-    pub(crate) fn new(nodes: &Arc<[String]>, number: usize) -> Self {
+    pub(crate) fn new(nodes: &Arc<Nodes>, number: usize) -> Self {
         Self {
             nodes: Arc::clone(nodes),
-            at: number % nodes.len(),
+            at: number % nodes.addresses.len(),
             open: None,
         }
     }
@@ -88,7 +84,7 @@ impl Wire {
     /// Switches to the next node.
     pub(crate) fn turn(&mut self) {
         self.open = None;
-        self.at = (self.at + 1) % self.nodes.len();
+        self.at = (self.at + 1) % self.nodes.addresses.len();
     }
 
     /// Sends a message and waits for the answer.
@@ -107,12 +103,10 @@ impl Wire {
     }
 
     async fn exchange(&mut self, method: Method, body: Bytes) -> Result<Bytes, Failure> {
-        let authority = &self.nodes[self.at];
+        let authority = &self.nodes.addresses[self.at];
         let mut sender = match self.open.take() {
             Some(sender) if !sender.is_closed() => sender,
-            _ => timeout(CONNECT_WITHIN, connect(authority))
-                .await
-                .unwrap_or(Err(Failure::NoConnection))?,
+            _ => self.nodes.connect(self.at).await.map_err(|_| Failure::NoConnection)?,
         };
         sender.ready().await.map_err(|_| Failure::Broken)?;
         let uri = Uri::builder()
@@ -129,7 +123,7 @@ impl Wire {
         check_status(answer.headers())?;
         let body = answer.into_body().collect().await.map_err(|_| Failure::Broken)?;
         check_status(body.trailers().ok_or(Failure::Broken)?)?;
-        self.open = Some(sender);
+        self.open = self.nodes.keeps_connections().then_some(sender);
         Ok(body.to_bytes())
     }
 }
@@ -161,16 +155,6 @@ fn unframed(frame: &[u8]) -> Result<&[u8], Failure> {
         [0, a, b, c, d, message @ ..] if u32::from_be_bytes([*a, *b, *c, *d]) as usize == message.len() => Ok(message),
         _ => Err(Failure::Broken),
     }
-}
-
-async fn connect(authority: &str) -> Result<SendRequest<Full<Bytes>>, Failure> {
-    let stream = TcpStream::connect(authority).await.map_err(|_| Failure::NoConnection)?;
-    stream.set_nodelay(true).map_err(|_| Failure::NoConnection)?;
-    let (sender, connection) = handshake(TokioExecutor::new(), TokioIo::new(stream))
-        .await
-        .map_err(|_| Failure::NoConnection)?;
-    tokio::spawn(connection);
-    Ok(sender)
 }
 
 #[cfg(test)]

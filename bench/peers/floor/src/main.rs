@@ -4,7 +4,10 @@
 //! It counts no seats and stores nothing. Its answers have the same fields as usher's, so that `usher bench` works
 //! unchanged and needs the same time to read them.
 
+mod tls;
+
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -24,6 +27,10 @@ struct Arguments {
     /// Address to listen on
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:4699")]
     listen: SocketAddr,
+
+    /// Use TLS, with the certificates and the key in this PEM file
+    #[arg(long, value_name = "FILE")]
+    identity: Option<PathBuf>,
 }
 
 const LICENSE: &str = "lic_s8wfrxgw9qhqztwn906m9304rr";
@@ -145,8 +152,10 @@ async fn main() -> anyhow::Result<()> {
         .route("/api/v1/licenses/release", post(release))
         .with_state(Arc::new(keys));
     let listener = TcpListener::bind(arguments.listen).await?;
-    axum::serve(listener, routes).await?;
-    Ok(())
+    match arguments.identity {
+        Some(identity) => tls::serve(listener, routes, &identity).await,
+        None => Ok(axum::serve(listener, routes).await?),
+    }
 }
 
 async fn acquire(State(keys): State<Arc<Keys>>, Json(body): Json<Acquire>) -> Json<Seat> {
