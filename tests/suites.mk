@@ -69,7 +69,7 @@ verifiers: network-namespace $(KIT) build ## Give invalid tokens, grants and aud
 	INPUTS=$(INPUTS) CHANGES=$(CHANGES) SEED=$(SEED) $(PYTEST) -rP tests/verifiers
 
 sites: network-namespace released $(KIT) server ## Test a vendor and its sites in separate networks: grants, renewals, copies
-	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/sites --numprocesses 2 $(CHOSEN)
+	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/sites --numprocesses 2 -m 'not old_release' $(CHOSEN)
 
 years-test: network-namespace debian/certificates $(KIT) server ## Keep real nodes and a site off across the ends of certificates, grants and tokens
 	$(PYTEST) tests/sites/years.py --numprocesses 2 $(CHOSEN)
@@ -87,14 +87,15 @@ compat: $(KIT) server ## Check that this build keeps the surface and the data of
 	$(PYTEST) tests/compat $(CHOSEN)
 
 upgrade: network-namespace $(KIT) server ## Upgrade a cluster from each release to this build under load, and back: QUICK=1 for one way
-	for release in $(RELEASES); do released=$$(bash tests/upgrade/build-release.sh $$release); \
-		RELEASED=$$released $(PYTEST) tests/upgrade -k $(if $(QUICK),one_way,back_and_forth); done
+	tests/upgrade/build-release.sh $(RELEASES)
+	for release in $(RELEASES); do \
+		RELEASED=$(TARGET)/released/$$release/usher $(PYTEST) tests/upgrade -k $(if $(QUICK),one_way,back_and_forth); done
 	RELEASED=$(FIRST_RELEASE) $(PYTEST) $(SEALING_WITH_FIRST_RELEASE)
+	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/sites --numprocesses 2 -m old_release
 
-# Builds the last release, and 0.3.0, whose sites support only some of a license's terms. Status 3 means that the clone
-# does not have the commit.
+# Builds the last release. Status 3 means that the clone does not have the commit.
 released:
-	@for release in $(lastword $(RELEASES)) 7f370ce; do bash tests/upgrade/build-release.sh $$release || [ $$? = 3 ]; done
+	@tests/upgrade/build-release.sh $(lastword $(RELEASES)) || [ $$? = 3 ]
 
 upgrade-quick: released $(KIT) server
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/upgrade -k one_way

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+import pytest
 from usher_kit import until
 
 from .test_activations import acquire as activate
@@ -65,6 +66,7 @@ def test_purchases_additions_and_large_entitlements_reach_a_site_and_its_report_
     assert "The revoked pool Old still holds 3" in site.said("grant status")
 
 
+@pytest.mark.old_release
 def test_a_license_that_an_older_site_does_not_support_does_not_block_the_grants_renewal(
     world: World, release_0_3: Path
 ) -> None:

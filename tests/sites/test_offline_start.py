@@ -6,6 +6,8 @@ import base64
 import json
 from pathlib import Path
 
+import pytest
+
 from .world import Installation, World
 
 
@@ -36,6 +38,7 @@ def test_site_allows_offline_start_as_long_as_its_grant_does(world: World) -> No
     site.refuses("plan update cad:pro --offline-start", "ask the vendor")
 
 
+@pytest.mark.old_release
 def test_older_site_gets_a_grant_without_offline_start_and_the_vendor_is_told(world: World, release_0_3: Path) -> None:
     (vendor, sold), site = world.vendor(), world.site(usher=release_0_3)
     vendor.usher("plan update cad:pro --offline-start")

@@ -1,45 +1,58 @@
 #!/usr/bin/env bash
-# Builds the `usher` binary of a released commit and prints its path: build-release.sh COMMIT. The binary is kept in the
-# target folder. The build shares the dependencies that are compiled there.
+# Builds the `usher` binaries of released commits and prints their paths: build-release.sh COMMIT...
+# Status 3 means that the clone does not have a commit.
+#
+# A binary is kept in the target folder until this script changes. The releases of one call share their compiled
+# dependencies, which are deleted when all are built.
 set -euo pipefail
+recipe=$(cksum < "$0")
 cd "$(dirname "$0")/../.."
 
-target=${CARGO_TARGET_DIR:-$PWD/target}
-folder=$target/released/$1
-if [ ! -x "$folder/usher" ]; then
-    if ! git cat-file -e "$1^{commit}" 2> /dev/null; then
-        echo "commit $1 is missing; a shallow clone gets it with: git fetch --unshallow" >&2
+released=${CARGO_TARGET_DIR:-$PWD/target}/released
+work=$released/work
+
+build() {
+    local commit=$1 source=$work/source
+    if ! git cat-file -e "$commit^{commit}" 2> /dev/null; then
+        echo "commit $commit is missing; a shallow clone gets it with: git fetch --unshallow" >&2
         exit 3
     fi
-    mkdir -p "$folder/source"
-    git archive "$1" | tar --extract --directory "$folder/source"
-    cp rust-toolchain.toml "$folder/source"
-    # Build under another name, so that the result does not replace the current binary, which tests may be using.
-    mkdir -p "$folder/source/src/bin"
-    cp "$folder/source/src/main.rs" "$folder/source/src/bin/usher-released.rs"
-    # Add features to this package. It is not built, but it affects feature resolution, and cargo reuses a compiled
-    # dependency only if its features are the same.
-    cat >> "$folder/source/chaos-tests/Cargo.toml" <<'END'
+    rm -rf "$source"
+    mkdir -p "$source" "$released/$commit"
+    # With the times of the commit, cargo could take the crates of another release for up to date.
+    git archive "$commit" | tar --extract --touch --directory "$source"
+    cp rust-toolchain.toml "$source"
+    sed -i '/^\[profile\./,$d' "$source/Cargo.toml"
+    cat >> "$source/Cargo.toml" <<'END'
+[profile.dev]
+debug = false
+strip = "debuginfo"
 
-[target.'cfg(all())'.dependencies]
-futures-io = "*"
-libc = { version = "*", features = ["extra_traits"] }
-num-traits = { version = "*", features = ["libm"] }
-proptest.workspace = true
-reqwest = { workspace = true, features = ["stream"] }
-tokio = { workspace = true, features = ["fs", "io-std", "test-util"] }
+[profile.dev.package]
+"*" = { debug-assertions = false, overflow-checks = false }
+# Sign-ins, and the start of a node.
+argon2.opt-level = 3
+base2histogram.opt-level = 3
+# What each seat call signs, hashes, stores and allocates.
+curve25519-dalek.opt-level = 1
+sha2.opt-level = 1
+redb.opt-level = 1
+libmimalloc-sys.opt-level = 1
 END
-    # Use the current build profile, so that compiled dependencies are shared. The release's own crates are not
-    # optimised.
-    sed -i '/^\[profile\./,$d' "$folder/source/Cargo.toml"
-    sed -n '/^\[profile\.dev\]/,/^\[profile\.release\]/p' Cargo.toml >> "$folder/source/Cargo.toml"
-    unoptimised=(--config=profile.dev.package.{licensing,raft,storage,trust}.opt-level=0)
-    # Pass the flag explicitly, because cargo finds .cargo/config.toml only if the target folder is inside the
-    # repository.
-    (cd "$folder/source" && RUSTFLAGS="--cfg tokio_unstable" CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 \
-        cargo build "${unoptimised[@]}" --quiet --workspace --bin usher-released)
-    cp "$target/debug/usher-released" "$folder/usher.partial"
-    mv "$folder/usher.partial" "$folder/usher"
-    rm -r "$folder/source"
-fi
-echo "$folder/usher"
+    # A release cannot follow the lints of a newer compiler. Unoptimised, jitter entropy delays each start.
+    (cd "$source" && RUSTFLAGS="--cap-lints allow" AWS_LC_SYS_NO_JITTER_ENTROPY=1 CARGO_INCREMENTAL=0 \
+        CARGO_TARGET_DIR=$work/target cargo build --locked --quiet --package usher --bin usher)
+    mv "$work/target/debug/usher" "$released/$commit/usher"
+    echo "$recipe" > "$released/$commit/recipe"
+}
+
+mkdir -p "$released"
+exec 9> "$released/lock"
+flock 9
+for commit in "$@"; do
+    if [ ! -x "$released/$commit/usher" ] || ! grep -qsxF "$recipe" "$released/$commit/recipe"; then
+        build "$commit" 9>&-
+    fi
+    echo "$released/$commit/usher"
+done
+rm -rf "$work"
