@@ -31,9 +31,11 @@ if [ -e "$kept" ] && [ ! -e "$marker" ]; then
     echo "$kept is not a checkout of CI, and would be overwritten. Move it away." >&2
     exit 1
 fi
+# A green run says nothing about other compilers. further-suites.sh writes this file.
+[ "$(cat "$marker" 2> /dev/null)" = "$compilers" ] || rm -f "$kept.green"
 if ! { builds_are_usable && update; } 2> /dev/null; then
     rm -rf "$kept"
-    # The old builds of our own crates would fill the disk.
+    # The old builds of our own crates would fill the disk. The binaries of earlier releases stay.
     cargo clean --quiet --workspace
     echo "$compilers" > "$marker"
     git init --quiet --initial-branch main "$kept"

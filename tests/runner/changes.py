@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 from fnmatch import fnmatch
 
-from tiers import Entry
+from tiers import Plan, names_of
 
 
 def git(*arguments: str) -> list[str] | None:
@@ -15,6 +15,12 @@ def git(*arguments: str) -> list[str] | None:
     except (OSError, subprocess.CalledProcessError):
         return None
     return [name.strip("\n") for name in ran.stdout.split("\0") if name]
+
+
+def changed_since(commit: str) -> list[str] | None:
+    """The files that differ from a commit, or None if it is unknown. A moved file has both of its names."""
+    changed = git("diff", "-z", "--name-only", "--no-renames", "--end-of-options", commit, "--")
+    return None if changed is None else changed + (git("ls-files", "-z", "--others", "--exclude-standard") or [])
 
 
 def changed_files() -> list[str] | None:
@@ -27,16 +33,50 @@ def changed_files() -> list[str] | None:
     if git("rev-parse", "--show-prefix") != [""]:
         return None
     (base,) = git("merge-base", "HEAD", "@{upstream}") or ["HEAD"]
-    new = git("ls-files", "-z", "--others", "--exclude-standard") or []
-    return new + (git("diff", "-z", "--name-only", base) or []) or git("diff", "-z", "--name-only", "HEAD~") or []
+    return changed_since(base) or changed_since("HEAD~") or []
 
 
-def advice(entries: list[Entry], files: list[str] | None) -> str:
+def matches(file: str, paths: list[str]) -> bool:
+    return any(fnmatch(file, path) for path in paths)
+
+
+def is_placed(plan: Plan, file: str) -> bool:
+    """Whether the plan says which tests the file needs. A stage's path such as `*.rs` only says what lints it."""
+    places = [path for entry in plan.entries for path in entry.paths if not path.startswith("*")]
+    return matches(file, plan.everything + plan.only_test + places)
+
+
+def selected(plan: Plan, files: list[str]) -> dict[str, str]:
+    """The stages of `make test-more` that the files need, each with the first file that selects it."""
+    further = [entry for entry in plan.entries if entry.tier == "test-more"]
+    for file in files:
+        if matches(file, plan.everything) or not is_placed(plan, file):
+            return {entry.name: file for entry in further}
+    firsts = {entry.name: next((file for file in files if matches(file, entry.paths)), None) for entry in further}
+    return {name: file for name, file in firsts.items() if file}
+
+
+def choose(plan: Plan, commit: str) -> set[str]:
+    """Returns the stages of `make test-more` that the changes since a commit need, and prints the reasons."""
+    files = changed_since(commit)
+    if files is None:
+        print(f"All stages run, because the commit {commit} is unknown.")
+        return names_of(plan.entries, "test-more")
+    reasons = selected(plan, files)
+    print(f"Files that have changed since {commit}: {len(files)}")
+    for name, file in reasons.items():
+        print(f"    {name}: {file}")
+    return set(reasons)
+
+
+def advice(plan: Plan, files: list[str] | None) -> str:
     if files is None:
         return "`make test-more` runs the further suites."
-    needed = [each.name for each in entries if any(fnmatch(file, path) for file in files for path in each.paths)]
+    needed = selected(plan, files)
     if not needed:
-        return "The changed files need no further suite. CI also runs `make test-more`."
+        return "The changed files need no further suite."
+    if set(needed) == names_of(plan.entries, "test-more"):
+        return "The changed files also need all of `make test-more`."
     # Stages with a variable get separate commands, because a variable applies to all targets of a command.
     plain = " ".join(name for name in needed if "=" not in name)
     commands = [f"\n    make {words}" for words in (plain, *(name for name in needed if "=" in name)) if words]

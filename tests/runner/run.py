@@ -3,7 +3,8 @@
     run.py TIERS_FILE TIER FOLDER
 
 The tier `test-failed` has the stages that did not pass in their last run. FOLDER gets the output of each stage in
-`test-logs`, and the times of all runs in `test-times.tsv`. The variable SLOTS is the size of the pool.
+`test-logs`, and the times of all runs in `test-times.tsv`. The variable SLOTS is the size of the pool. If the variable
+CHANGED_SINCE names a commit, `test-more` has only the stages that the changes since then need.
 """
 
 from __future__ import annotations
@@ -46,12 +47,26 @@ def slots() -> int:
 
 
 def main(tiers_file: str, tier: str, folder: str) -> int:
-    entries, failed_file, logs = tiers.read(Path(tiers_file)), Path(folder, "test-failed"), Path(folder, "test-logs")
-    names = report.read_failed(failed_file) if tier == "test-failed" else tiers.names_of(entries, tier)
-    stages = [Stage(entry) for entry in tiers.with_needs(entries, names)]
-    if not stages:
+    plan = tiers.read(Path(tiers_file))
+    since = os.environ.get("CHANGED_SINCE") if tier == "test-more" else None
+    if tier == "test-failed":
+        names = report.read_failed(Path(folder, "test-failed"))
+    else:
+        names = changes.choose(plan, since) if since else tiers.names_of(plan.entries, tier)
+    entries = tiers.with_needs(plan.entries, names)
+    status = run([Stage(entry) for entry in entries], tier, folder) if entries else 0
+    if left_out := [entry.name for entry in plan.entries if entry.tier == tier and entry not in entries]:
+        print(f"Left out, because none of their files has changed since {since}:", *left_out, sep="\n    ")
+    elif not entries:
         print("Nothing has failed. `make test` runs the tests.")
-        return 0
+    if tier == "test" and status == 0:
+        print(changes.advice(plan, changes.changed_files()))
+    return status
+
+
+def run(stages: list[Stage], tier: str, folder: str) -> int:
+    """Runs the stages, reports on them, and returns the exit status."""
+    failed_file, logs = Path(folder, "test-failed"), Path(folder, "test-logs")
     pool = Pool(stages, slots(), logs)
     logs.mkdir(parents=True, exist_ok=True)
     print(f"{len(stages)} stages; their output is in {logs}", flush=True)
@@ -67,8 +82,6 @@ def main(tiers_file: str, tier: str, folder: str) -> int:
     if not all(stage.has_passed for stage in stages):
         print("`make test-failed` repeats the stages that have not passed.")
         return 128 + signals[0] if signals else 1
-    if tier == "test":
-        print(changes.advice(entries, changes.changed_files()))
     return 0
 
 

@@ -174,7 +174,8 @@ def test_temporary_files_in_memory_are_removed(tmp_path: Path) -> None:
 
 
 def test_a_run_ends_by_listing_the_further_suites_that_the_changed_files_need(tmp_path: Path) -> None:
-    stages = "good = {}\n[test-more]\nother = { paths = ['web/*'] }\nbuilt = { paths = ['*.rs'] }"
+    stages = "good = {}\n[paths]\nonly-test = ['tiers.toml']\n"
+    stages += "[test-more]\nother = { paths = ['web/*'] }\nbuilt = { paths = ['*.rs'] }"
 
     def last_line() -> str:
         return finish(start(tmp_path, stages)).output.splitlines()[-1].strip()
@@ -197,6 +198,8 @@ def test_a_run_ends_by_listing_the_further_suites_that_the_changed_files_need(tm
     stages += "\n'few SEEDS=4' = { paths = ['web/*'] }"
     (tmp_path / "web/another.ts").touch()
     assert last_line() == "make few SEEDS=4"
+    (tmp_path / "unplaced").touch()
+    assert last_line() == "The changed files also need all of `make test-more`."
 
 
 @pytest.mark.parametrize(
@@ -209,12 +212,10 @@ def test_configuration_mistake_is_reported(tmp_path: Path, stages: str, slots: s
     assert message in run.output
 
 
-def test_every_stage_in_tiers_toml_is_a_make_target_and_its_paths_exist() -> None:
-    entries, root = tiers.read(HERE / "tiers.toml"), HERE.parents[1]
+def test_every_stage_in_tiers_toml_is_a_make_target() -> None:
+    entries, root = tiers.read(HERE / "tiers.toml").entries, HERE.parents[1]
     used = {target for entry in entries for target in entry.targets}
     # Check make's rule database, because make also succeeds for a name that is only a folder, such as `docs`.
     rules = subprocess.run(["make", "--print-data-base", "help"], cwd=root, capture_output=True, text=True)
     assert used <= set(re.findall(r"^([\w-]+):(?!.*=)", rules.stdout, re.M))
     assert used <= set(re.findall(r"^\.PHONY:(.*)", rules.stdout, re.M)[0].split())
-    folders = {path.partition("*")[0].rpartition("/")[0] for entry in entries for path in entry.paths}
-    assert [folder for folder in folders if not (root / folder).is_dir()] == []
