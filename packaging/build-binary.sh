@@ -10,7 +10,7 @@ glibc=${GLIBC:-2.17}
 triple=$(uname -m)-unknown-linux-gnu
 tools=$PWD/.venv/zig
 
-scripts/venv.sh "$tools" cargo-zigbuild==0.24.1 ziglang==0.17.1
+scripts/venv.sh "$tools" cargo-zigbuild==0.25.1 ziglang==0.17.1
 
 # RUSTFLAGS replaces the flags of .cargo/config.toml, which only tests need.
 PATH=$tools/bin:$PATH RUSTFLAGS="--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo" \

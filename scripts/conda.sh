@@ -14,7 +14,7 @@ flock 9
 
 echo "Installing $*" >&2
 installer=$here/../.venv/conda
-"$here/venv.sh" "$installer" py-rattler==0.28.0
+"$here/venv.sh" "$installer" py-rattler==0.30.2
 [ ! -d "$folder/conda-meta" ] || rm -rf "$folder"
 "$installer/bin/python" "$here/conda_install.py" "$folder" "$@" >&2
 echo "$*" > "$folder/.packages"

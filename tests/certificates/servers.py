@@ -31,7 +31,7 @@ class Server(Node):
         return dict(self.client(self.environment["USHER_TOKEN"]).must("GET", "/cluster"))
 
     def standing(self, name: str = NAME) -> Json:
-        return next(one for one in self.view()["public_certificates"] if one["name"] == name)
+        return dict(next(one for one in self.view()["public_certificates"] if one["name"] == name))
 
     def said(self, *arguments: str) -> str:
         done = try_command(self.usher, *arguments, variables=self.environment)

@@ -10,6 +10,7 @@ import pytest
 import stripe as sdk
 
 from .stand_in import DAY, HOUR, Stripe
+from .stand_in.store import API_VERSION
 
 APRIL_1 = 1_775_001_600
 
@@ -19,7 +20,7 @@ class Account:
 
     def __init__(self, stripe: Stripe) -> None:
         stripe.store.now = APRIL_1
-        self.client = sdk.StripeClient(stripe.key, base_addresses={"api": stripe.url})
+        self.client = sdk.StripeClient(stripe.key, stripe_version=API_VERSION, base_addresses={"api": stripe.url})
         self.v1 = self.client.v1
         self.price = stripe.add_price("Pro", 1000)
         self.customer = self.v1.customers.create({"email": "ada@buyer.example"}).id

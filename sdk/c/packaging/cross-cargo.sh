@@ -24,7 +24,8 @@ install_rust() {
     "$top/scripts/conda.sh" "$tools/rust" --no-deps "rust=$rust" "${libraries[@]}"
 }
 
-install_zig() { "$top/scripts/venv.sh" "$tools/zig" ziglang==0.14.1 cargo-zigbuild==0.24.1; }
+# The latest Zig builds for macOS 15, and the SDKs support macOS 13.
+install_zig() { "$top/scripts/venv.sh" "$tools/zig" ziglang==0.14.1 cargo-zigbuild==0.25.1; }
 
 # Replaces Microsoft's SDK with mingw-w64's compiler and import libraries, and our own start-up code.
 prepare_windows() {

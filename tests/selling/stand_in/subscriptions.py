@@ -226,7 +226,8 @@ def _prorate(store: Store, subscription: Json, form: Form) -> tuple[Json, list[J
     if subscription["currency"] not in price["_currency_options"]:
         raise Refused("The price must have the currency of the subscription.")
     # A new price resets the quantity.
-    new = old | {"price": price, "quantity": form.number("items.0.quantity", old["quantity"] if is_same_price else 1)}
+    quantity = form.number("items.0.quantity", old["quantity"] if is_same_price else 1)
+    new: Json = old | {"price": price, "quantity": quantity}
     if subscription["status"] == "trialing" and _resets_anchor(form):
         raise Refused("Trial end cannot be after billing_cycle_anchor. Consider ending the trial (trial_end=now).")
     if new == old or subscription["status"] == "trialing" or _proration_behavior(form) == "none":
