@@ -24,6 +24,11 @@ if command -v python3 > /dev/null && ! python3 -c "import sys; sys.exit(sys.vers
     missing "Python $1 or later is needed, but python3 is $(python3 --version)."
 fi
 
+# The library with which conda.sh installs Node.js needs this version of Python.
+if ! node web-ui/scripts/node-version.mjs 2> /dev/null && python3 -c 'import sys; sys.exit(sys.version_info >= (3, 10))' 2> /dev/null; then
+    missing "Node.js 26 or later is needed, or Python 3.10 or later to install it."
+fi
+
 if ! command -v cargo > /dev/null; then
     missing "Rust is missing: cargo is not in PATH. Install it with rustup: https://rustup.rs"
 elif ! cargo --version > /dev/null; then

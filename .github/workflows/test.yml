@@ -101,5 +101,5 @@ jobs:
       - if: matrix.sdk == 'node'
         uses: actions/setup-node@v6
         with:
-          node-version: "22"
+          node-version: "26"
       - run: scripts/test-sdk.sh ${{ matrix.sdk }}

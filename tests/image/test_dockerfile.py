@@ -9,7 +9,6 @@ import gzip
 import hashlib
 import json
 import os
-import shutil
 import ssl
 import subprocess
 import tarfile
@@ -58,18 +57,15 @@ def built(engine: None, tmp_path_factory: pytest.TempPathFactory) -> str:
     path = "ENV PATH=/opt/{}:/usr/sbin:/usr/bin"
     rust = base_image(cache, "rust", "ca-certificates,gcc,libc6-dev", path.format("rust/bin"), "ENV CARGO_HOME=/cargo")
     node = base_image(
-        cache, "node", "libstdc++6", path.format("node:/opt/npm"), f"ENV NODE_EXTRA_CA_CERTS={CERTIFICATES}"
+        cache, "nodejs", "libatomic1,libstdc++6", path.format("node/bin"), f"ENV NODE_EXTRA_CA_CERTS={CERTIFICATES}"
     )
-    npm = tmp_path_factory.mktemp("npm")
-    (npm / "npm").symlink_to("/opt/npm-package/bin/npm-cli.js")
     volumes = [
         f"{Path(output('rustc', '--print', 'sysroot', cwd=REPOSITORY)).resolve()}:/opt/rust:ro",
         f"{Path(os.environ.get('CARGO_HOME', Path.home() / '.cargo'), 'registry')}:/cargo/registry:O",
         f"{config}:/cargo/config.toml:ro",
         f"{cache}/target:/cache",
-        f"{output('node', '--print', 'process.execPath')}:/opt/node/node:ro",
-        f"{Path(shutil.which('npm')).resolve().parents[1]}:/opt/npm-package:ro",
-        f"{npm}:/opt/npm:ro",
+        # The whole installation: it has npm, and conda-forge's build needs its libraries.
+        f"{Path(output('node', '--print', 'process.execPath')).parents[1]}:/opt/node:ro",
         # Mount the host's CA certificates, for a machine that reaches the package registries through a proxy.
         f"{CERTIFICATES}:{CERTIFICATES}:ro",
     ]

@@ -1,9 +1,9 @@
 // Calls the stand-in with Stripe's Node SDK, and prints what it saw. test_judges.py runs it.
 import Stripe from 'stripe';
 
-const { url, key, secret, subscription, classic, thin } = JSON.parse(process.argv[2]);
+const { url, key, apiVersion, secret, subscription, classic, thin } = JSON.parse(process.argv[2]);
 const { hostname: host, port } = new URL(url);
-const stripe = new Stripe(key, { host, port, protocol: 'http', telemetry: false });
+const stripe = new Stripe(key, { apiVersion, host, port, protocol: 'http', telemetry: false });
 
 const { items } = await stripe.subscriptions.retrieve(subscription);
 const change = { items: [{ id: items.data[0].id, quantity: 5 }], proration_behavior: 'always_invoice' };

@@ -17,11 +17,11 @@ from usher_kit import DIRECTLY, reserve_ports, until
 
 from .stand_in import DAY, Json, Stripe, sign
 from .stand_in.api import ROUTES
-from .stand_in.store import PREFIXES, public
+from .stand_in.store import API_VERSION, PREFIXES, public
 from .test_stand_in import Account, receiver
 
 HERE = Path(__file__).parent
-TSC = HERE.parents[1] / "web-ui/node_modules/.bin/tsc"
+TSC = HERE.parents[1] / "web-ui/node_modules/typescript-7/bin/tsc"
 # Names in the annotations that all parameter types inherit.
 INHERITED = {"Mapping": dict, "StripeContext": str}
 
@@ -97,6 +97,7 @@ def test_stripes_node_sdk_can_call_the_mock_and_accepts_its_snapshot_and_thin_ev
     account = Account(stripe)
     [event] = stripe.store.all("event", type="customer.subscription.created")
     given: Json = {"url": stripe.url, "key": stripe.key, "secret": "whsec_new", "subscription": account.id}
+    given["apiVersion"] = API_VERSION
     for shape in ("classic", "thin"):
         body = stripe.add_endpoint(types=[], thin=shape == "thin").body(event)
         given[shape] = [body.decode(), sign(body, "whsec_old", "whsec_new")]

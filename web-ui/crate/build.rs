@@ -52,7 +52,7 @@ const DOCS: [&str; 10] = [
 const LINES_SHOWN: usize = 40;
 
 const WAYS_OUT: &str = "a release build needs the console, which is not built yet. Do one of these:
-  - install Node.js 20.19 or later, with npm, and build again;
+  - install Node.js 26 or later, with npm, and build again;
   - run `make web-docs` in this source tree, here or on another machine, and copy web-ui/dist;
   - set USHER_UI_DIST to a directory with the built console;
   - set USHER_UI=none to build the server without the console.";
@@ -167,13 +167,8 @@ fn node_is_new_enough() -> bool {
         return false;
     };
     let version = String::from_utf8_lossy(&output.stdout);
-    let mut numbers = version
-        .trim()
-        .trim_start_matches('v')
-        .split('.')
-        .map(|part| part.parse().unwrap_or(0));
-    let major_minor: (u32, u32) = (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0));
-    output.status.success() && major_minor >= (20, 19)
+    let major = version.trim_start_matches('v').split('.').next().unwrap_or_default();
+    output.status.success() && major.parse().is_ok_and(|major: u32| major >= 26)
 }
 
 /// Runs npm. Cargo hides a build script's output, so npm writes to a log file, whose last lines go into the error.

@@ -4,7 +4,7 @@ import highlighter from 'highlight.js/lib/common';
 import MarkdownIt from 'markdown-it';
 import { address, pathInRepository } from './pages.mjs';
 
-/** @typedef {ReturnType<MarkdownIt['parse']>[number]} Token */
+/** @typedef {import('markdown-it').Token} Token */
 /** @typedef {(tokens: Token[], place: number) => string} Rule */
 /** @typedef {{ anchor: string, level: number, heading: string, text: string, code: string }} Section */
 
@@ -24,15 +24,18 @@ const { escapeHtml } = markdown.utils;
 const textOf = (token) =>
   token?.children?.map((part) => (part.type === 'softbreak' ? ' ' : part.content)).join('') ?? '';
 
+/** @type {(token: Token | undefined, name: string) => string} */
+const attribute = (token, name) => String(token?.attrGet(name) ?? '');
+
 /** @type {(parts: Token[], source: string) => void} */
 function resolveLinks(parts, source) {
   for (const [place, part] of parts.entries()) {
     if (part.type === 'image') {
-      const to = address(source, part.attrGet('src') ?? '');
+      const to = address(source, attribute(part, 'src'));
       if (!to) throw new Error(`${source}: ${part.attrGet('src')} is no picture in docs/pictures`);
       part.attrSet('src', to);
     } else if (part.type === 'link_open') {
-      const href = part.attrGet('href') ?? '';
+      const href = attribute(part, 'href');
       const to = address(source, href);
       if (to) part.attrSet('href', to);
       else {
@@ -45,19 +48,20 @@ function resolveLinks(parts, source) {
 }
 
 markdown.core.ruler.push('site', ({ tokens, env }) => {
+  const source = String(env.source);
   const anchors = new Slugger();
   for (const [place, token] of tokens.entries()) {
     const [content, end] = tokens.slice(place + 1, place + 3);
     if (token.type === 'heading_open') token.attrSet('id', anchors.slug(textOf(content)));
-    if (token.type === 'tr_open' && content?.type === 'td_open' && LISTS_OF_NAMES.test(env.source)) {
+    if (token.type === 'tr_open' && content?.type === 'td_open' && LISTS_OF_NAMES.test(source)) {
       token.attrSet('id', anchors.slug(textOf(end).replace('.', '-')));
     }
     // Screen readers should not announce an empty cell as a heading.
     if (token.type === 'th_open' && end && !textOf(content)) token.tag = end.tag = 'td';
     // The content security policy allows no styles in attributes.
-    const alignment = token.attrGet('style')?.split(':')[1];
+    const alignment = attribute(token, 'style').split(':')[1];
     if (alignment) token.attrs = [['class', alignment]];
-    resolveLinks(token.children ?? [], env.source);
+    resolveLinks(token.children ?? [], source);
   }
 });
 
@@ -77,7 +81,7 @@ markdown.core.ruler.push('labels', ({ tokens }) => {
 // A click shows a picture in its full size.
 /** @type {Rule} */
 markdown.renderer.rules.image = (tokens, place) => {
-  const [source, text] = [tokens[place]?.attrGet('src') ?? '', textOf(tokens[place])].map(escapeHtml);
+  const [source, text] = [attribute(tokens[place], 'src'), textOf(tokens[place])].map(escapeHtml);
   return `<a href="${source}"><img src="${source}" alt="${text}"></a>`;
 };
 
@@ -113,7 +117,7 @@ export function sections({ text, source }) {
   for (const [place, token] of tokens.entries()) {
     const [row, before, last] = [tokens[place - 2], tokens[place - 1], found.at(-1)];
     const start = before?.type === 'td_open' ? row : before;
-    const anchor = token.type === 'inline' && start?.attrGet('id');
+    const anchor = token.type === 'inline' && attribute(start, 'id');
     if (anchor) {
       const level = start === row ? ROW_LEVEL : Number(start?.tag[1]);
       found.push({ anchor, level, heading: textOf(token), text: '', code: '' });

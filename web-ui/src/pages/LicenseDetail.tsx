@@ -47,17 +47,7 @@ import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 
 type Dialog =
-  | 'change'
-  | 'extra'
-  | 'extend'
-  | 'updates'
-  | 'suspend'
-  | 'revoke'
-  | 'key'
-  | 'assign'
-  | 'dates'
-  | 'move'
-  | 'rule:new';
+  'change' | 'extra' | 'extend' | 'updates' | 'suspend' | 'revoke' | 'key' | 'assign' | 'dates' | 'move' | 'rule:new';
 
 /** The server's fixed reason for a key that was suspended with its batch. */
 const WITHDRAWN = 'this key was withdrawn before its first use';

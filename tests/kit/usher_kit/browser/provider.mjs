@@ -1,11 +1,9 @@
 // Runs oidc-provider with a new signing key: node provider.mjs ISSUER CLIENTS. provider.py starts it.
-import { createPrivateKey, generateKeyPairSync, randomUUID } from 'node:crypto';
+import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { Provider } from 'oidc-provider';
 
 const [issuer, clients] = process.argv.slice(2);
-// The key is read from PEM, because Node.js 20 can deadlock when it exports a generated key object as a JWK.
-const privateKeyEncoding = { type: 'pkcs8', format: 'pem' };
-const privateKey = createPrivateKey(generateKeyPairSync('rsa', { modulusLength: 2048, privateKeyEncoding }).privateKey);
+const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
 
 const provider = new Provider(issuer, {
   clients: JSON.parse(clients),
