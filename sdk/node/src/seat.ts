@@ -256,7 +256,7 @@ export class Seat extends EventEmitter<{ change: [StateChange]; lost: [StateChan
 
   override removeAllListeners(event?: unknown): this {
     // Remove only these events by name. Removing all would also remove our internal listener that starts the polling.
-    for (const name of event === undefined ? ['change', 'lost'] : [event]) super.removeAllListeners(name);
+    for (const name of event === undefined ? ['change', 'lost'] : [event as string]) super.removeAllListeners(name);
     return this;
   }
 
