@@ -26,6 +26,12 @@ INSTALLED = (".venv", "web-ui/node_modules", "sdk/node/node_modules", "tests/nod
 PACKAGE_LISTS = ("pyproject.toml", "_version.py", "requirements.txt", "package-lock.json")
 # The name of a failed test, as pytest, nextest and cargo print it.
 FAILED_TEST = re.compile(r"^(?:FAILED | +FAIL \[.*\] |---- (?=\S+ stdout))(.+)", re.MULTILINE)
+BUILD_SCRIPT_BYTES_MAX = 20 << 20
+
+
+def is_large_program(path: Path) -> bool:
+    """Build scripts are small. They must be copied, or cargo would compile their crates again."""
+    return path.is_file() and not path.suffix and path.stat().st_size > BUILD_SCRIPT_BYTES_MAX
 
 
 class Copy:
@@ -47,8 +53,9 @@ class Copy:
 
     def _unneeded(self, folder: str, names: list[str]) -> list[str]:
         """Returns the files not to copy: the compiler's caches, and the server's large test programs."""
-        is_servers = Path(folder) == self._real_target / "debug/deps"
-        return [name for name in names if name == "incremental" or (is_servers and "." not in name)]
+        is_servers = Path(folder).is_relative_to(self._real_target / "debug")
+        programs = [name for name in names if is_servers and is_large_program(Path(folder, name))]
+        return ["incremental", *programs]
 
     def make(self, arguments: str, bug: Bug | None) -> tuple[bool, list[str]]:
         """Runs make with only this bug planted. Returns whether it succeeded, and the tests that failed."""

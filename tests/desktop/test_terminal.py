@@ -27,7 +27,10 @@ def python(vendor, folder):
 
 
 def rust(vendor, folder):
-    libraries = ("--extern", f"usher_client={BUILT}/debug/libusher_client.rlib", "-L", f"{BUILT}/debug/deps")
+    # cargo does not promise where it keeps dependencies and macros. Of several builds, rustc takes the one that fits.
+    places = {file.parent for pattern in ("*.rlib", "*.so") for file in (BUILT / "debug").rglob(pattern)}
+    libraries = [f"--extern=usher_client={BUILT}/debug/libusher_client.rlib"]
+    libraries += [f"-Ldependency={place}" for place in sorted(places)]
     build(
         "rustc", "--edition=2024", "--out-dir", folder, *libraries, vendor.paste("sdk/rust/examples/studio.rs", folder)
     )
