@@ -25,6 +25,7 @@ from typing import TypeVar
 from harness import sell, tell
 from many import RATE, restart, slots
 from usher_kit import Cluster, cluster_on_disk, command, environment, expect, until
+from usher_kit.figures import samples
 
 # The sessions of one round. The calls of a paused load must not time out during the rounds of the other builds.
 STEP = 10_000
@@ -102,7 +103,7 @@ def expire(usher: Path, nodes: Cluster, number: int) -> Times:
         load = pool.submit(command, usher, *words.split(), variables=nodes.variables)
         until(lambda: live() <= others + ENDS * 0.01, "the sessions have ended", 120, every=0.05)
         took = time.monotonic() - begun
-    p99s = [p99 / 1000 for _, p99 in slots(load.result()["runs"][0])]
+    p99s = [p99 / 1000 for _, p99 in samples(slots(load.result()["runs"][0]), "acquire")]
     return {"expiry": took, "median_p99": statistics.median(p99s), "worst_p99": max(p99s)}
 
 

@@ -21,7 +21,7 @@ from pathlib import Path
 
 from harness import arguments_of, tell, write_results
 from usher_kit import Cluster, Json, cluster_on_disk, environment, expect
-from usher_kit.figures import origin_of, record
+from usher_kit.figures import origin_of, record, samples
 
 INTERVAL = 300
 # Longer than `limits.idle_seconds`, so that connections which are left open reach their full number.
@@ -103,9 +103,9 @@ def run(usher: Path, build: Path, connection: str, applications: int, seconds: i
 
 def costs(cluster: Cluster, told: Json, written_before: int) -> Json:
     """Returns the resources that the nodes and the load generator use per heartbeat. Bytes written are per node."""
-    calls, processes = told["heartbeats_kept"], told["beating"]["processes"]
+    calls, processes = samples(told["heartbeats_kept"], "heartbeat"), told["beating"]["processes"]
     spent = {it["process"]: round(it["cpu_seconds"] / calls * 1e6) for it in processes}
-    p99s = [p99 for p99 in told["beating"]["history"]["p99_ms"] if p99 is not None]
+    p99s = samples([p99 for p99 in told["beating"]["history"]["p99_ms"] if p99 is not None], "heartbeat")
     return {
         "load_us_per_call": spent.pop("usher bench"),
         "nodes_us_per_call": sorted(spent.values(), reverse=True),

@@ -20,6 +20,7 @@ from typing import Any
 
 from harness import arguments_of, sell, tell, write_results
 from usher_kit import Cluster, cluster_on_disk, until
+from usher_kit.figures import samples
 
 RUN_SECONDS = 3
 CALM_RUNS = 4
@@ -50,7 +51,7 @@ def back_up(nodes: Cluster, rate: int) -> dict[str, Any]:
             *("--warmup", "200ms", "--duration", f"{RUN_SECONDS}s"),
         )["runs"][0]
         errors.extend(run["errors"])
-        return float(run["calls"]["acquire"]["p99_ms"])
+        return float(samples(run["calls"].get("acquire"), "acquire")["p99_ms"])
 
     def create() -> dict[str, Any]:
         # Resets the peak of the resident memory.

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from import_table import GROWTH_MAX, processor_seconds
 from usher_kit import Cluster, cluster_on_disk
+from usher_kit.figures import samples
 
 
 def seat_seconds(cluster: Cluster) -> float:
@@ -47,7 +48,7 @@ def run(cluster: Cluster, keys: int) -> float:
     # The first wait has the work that the nodes have put off, and the second what idle nodes cost anyway.
     cost += quiet_cost(cluster) - quiet_cost(cluster)
     print(f"{keys} keys in {seconds:.1f} s, {cost:.1f} s of processor time")
-    for name, times in (("before", calm), ("meanwhile", sorted(busy))):
+    for name, times in (("before", calm), ("meanwhile", sorted(samples(busy, "acquire during the batch")))):
         print(f"  acquires {name}: median {times[len(times) // 2] * 1000:.0f} ms, longest {times[-1] * 1000:.0f} ms")
     return cost
 

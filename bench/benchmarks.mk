@@ -23,7 +23,7 @@ bench-webhooks: network-namespace selling-tools measured-binary ## Measure acqui
 	$(ISOLATED) $(PYTHON) -m tests.selling.burst $(MEASURED) $(call options,webhooks=WEBHOOKS rounds=ROUNDS)
 
 bench: measured-binary ## Benchmark an optimised build: KILLS=n SESSIONS=n OUT=file
-	$(PYTHON) bench/overview.py $(MEASURED) $(call options,clients=CLIENTS rates=RATES duration=DURATION warmup=WARMUP kills=KILLS sessions=SESSIONS rounds=ROUNDS out=OUT)
+	$(PYTHON) bench/overview.py $(MEASURED) $(call options,clients=CLIENTS rates=RATES calls=CALLS duration=DURATION warmup=WARMUP kills=KILLS sessions=SESSIONS rounds=ROUNDS out=OUT)
 
 figures: $(KIT) ## Write the tables of the README and the manual from what benchmarks stored with RECORD=1
 	$(PYTHON) bench/publish.py

@@ -27,6 +27,7 @@ from typing import Any
 
 from harness import arguments_of, tell, write_results
 from usher_kit import Cluster, Failed, Node, cluster_on_disk, expect
+from usher_kit.figures import samples
 
 CAP_BYTES = 400_000_000
 CONNECTIONS = 64
@@ -161,7 +162,7 @@ class Phase:
     neighbour_records: int = 0
 
     def p99(self, call: str) -> float:
-        times = sorted(self.ms[call])
+        times = sorted(samples(self.ms.get(call), f"{call} in the phase {self.name}"))
         return times[len(times) * 99 // 100]
 
 
@@ -256,7 +257,7 @@ def run(usher: Path, seconds: float, *settings: str) -> list[Phase]:
 def report(phases: list[Phase]) -> None:
     print(f"\n{'PHASE':11}{'CALLS/S':>8}{'RECORDS':>9}{'DISK MIB':>10}  MEMORY MIB AFTER EACH QUARTER, AND MAXIMUM")
     for phase in phases:
-        memory = phase.memory_mib
+        memory = samples(phase.memory_mib, f"memory in the phase {phase.name}")
         quarters = " ".join(f"{memory[(len(memory) - 1) * quarter // 4]:4.0f}" for quarter in (1, 2, 3, 4))
         rate, disk = sum(phase.results.values()) / phase.seconds, phase.disk_growth_mib
         print(f"{phase.name:11}{rate:8.0f}{phase.records:9}{disk:+10.1f}  {quarters}, {max(memory):4.0f}")

@@ -24,7 +24,7 @@ from typing import Any
 from harness import arguments_of, tell, write_results
 from stalls import Stalls
 from usher_kit import Cluster, Member, cluster_on_disk, command, environment, expect, until
-from usher_kit.figures import origin_of, record
+from usher_kit.figures import origin_of, record, samples
 
 INTERVAL = 300
 # The longest duration, in seconds, for which the load's history still has slots of 2 s.
@@ -220,6 +220,8 @@ def ends(usher: Path, nodes: Cluster, count: int) -> dict[str, Any]:
     ending: list[float] = []
     for at, p99 in slots(load):
         (ending if 0 <= at - beaten - TTL <= gone[0] else calm).append(p99)
+    samples(calm, "acquire while no session ends")
+    samples(ending, "acquire while the sessions end")
     return {
         "sessions": count,
         "beats_per_second": beats["heartbeats_rate"],

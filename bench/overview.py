@@ -17,7 +17,7 @@ from collections.abc import Callable
 
 from harness import arguments_of, tell, write_results
 from usher_kit import REPOSITORY, Cluster, Json, cluster_on_disk, try_command
-from usher_kit.figures import origin_of, record
+from usher_kit.figures import NO_SAMPLES, origin_of, record, samples
 
 
 def measure(cluster: Cluster, asked: argparse.Namespace) -> Json:
@@ -26,8 +26,9 @@ def measure(cluster: Cluster, asked: argparse.Namespace) -> Json:
     key = ("--license-key", cluster.facts["bulk_license_key"])
     ops = ("--ops-url", ",".join(node["ops"] for node in cluster.facts["nodes"]))
     times = ("--duration", asked.duration, "--warmup", asked.warmup)
+    end = ("--count", asked.calls, "--duration", "10m", "--warmup", "0s") if asked.calls else times
     tell("measuring seat calls")
-    seats = cluster.command("bench", *key, "--clients", asked.clients, *times, *ops)
+    seats = cluster.command("bench", *key, "--clients", asked.clients, *end, *ops)
     scheduled = cluster.command("bench", *key, "--rate", asked.rates, "--clients", 256, *times)
     tell(f"killing the leader {asked.kills} times")
     failover = cluster.command("bench", "failover", "--demo", demo, "--kills", asked.kills)
@@ -60,7 +61,7 @@ def print_runs(heading: str, load: Callable[[Json], float], runs: list[Json]) ->
     print(f"\n{heading:>9} {'CALLS/S':>8} {'ACQUIRE P50/P99 MS':>20} {'HEARTBEAT P50/P99 MS':>21} {'ERRORS':>7}")
     for run in runs:
         took = {kind: "{p50_ms:.1f} / {p99_ms:.1f}".format_map(times) for kind, times in run["calls"].items()}
-        acquire, beat = took.get("acquire", "none"), took.get("heartbeat", "none")
+        acquire, beat = took.get("acquire", NO_SAMPLES), took.get("heartbeat", NO_SAMPLES)
         print(f"{load(run):9g} {run['rate']:8.0f} {acquire:>20} {beat:>21} {sum(run['errors'].values()):7}")
 
 
@@ -93,6 +94,7 @@ def main() -> None:
     )
     parser.add_argument("--rates", default="500,1000,2000", help="calls per second on a schedule, one measurement each")
     parser.add_argument("--duration", default="10s", help="the length of each measurement")
+    parser.add_argument("--calls", type=int, help="measure each number of clients for this many calls instead")
     parser.add_argument("--warmup", default="2s", help="the warm-up before each measurement")
     parser.add_argument("--kills", type=int, default=50, help="how often the leader is killed")
     parser.add_argument("--sessions", type=int, default=100_000, help="live sessions, to measure memory and restart")
@@ -104,9 +106,11 @@ def main() -> None:
     results["verify_us"] = verify_us(asked.rounds)
     print_table(results)
     write_results(asked.out, results)
+    if not origin:
+        return
 
     failover, most = results["failover"], max(results["seats"], key=lambda run: run["clients"])
-    p99 = {kind: most["calls"][kind]["p99_ms"] for kind in ("acquire", "heartbeat")}
+    p99 = {kind: samples(most["calls"].get(kind), kind)["p99_ms"] for kind in ("acquire", "heartbeat")}
     published = {"kills": len(failover["kills"]), "silent_ms": failover["silent_ms"], "lost": lost(failover)}
     published["most_clients"] = {"clients": most["clients"], "p99_ms": p99}
     record("bench", origin, published, sum(most["errors"].values()))

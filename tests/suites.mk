@@ -18,7 +18,7 @@ CHANGES ?= 200
 ##@ Suites
 
 tooling: network-namespace debian/ssh $(KIT) ## Test the test kit, the runner, the scripts and the bundle's installer
-	$(PYTEST) tests/kit scripts/tests
+	$(PYTEST) tests/kit scripts/tests bench/test_reports.py
 	$(PYTHON) -m pytest --quiet --confcutdir tests/runner tests/runner
 	$(PYTHON) -m pytest --quiet --noconftest tests/install/test_installer.py tests/install/test_wheels.py
 

@@ -21,7 +21,7 @@ from classic_server import postgres_on_disk, psql, redis_on_disk
 from needs import Needs, prepare_databases
 from settings import Settings, seconds
 from usher_kit import Client, Cluster, Json
-from usher_kit.figures import origin_of, record
+from usher_kit.figures import origin_of, record, samples
 
 ALLOWANCE = 10**15
 # After the rounds, usher spends this many more, to show its memory.
@@ -76,7 +76,7 @@ def rate(command: list[str | Path], pattern: str) -> float:
     found = re.search(pattern, report)
     if found is None or "Non-2xx" in report or "Socket errors" in report:
         raise SystemExit(f"{command[0]} failed:\n{report}")
-    return float(found[1])
+    return samples(float(found[1]), f"spends by {command[0]}")
 
 
 def sell(admin: Client, count: int) -> list[str]:

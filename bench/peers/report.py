@@ -11,6 +11,7 @@ from typing import Any
 
 from needs import Needs, version
 from settings import PEERS, Settings
+from usher_kit.figures import NO_SAMPLES, samples
 
 CALLS = ("acquire", "heartbeat", "release")
 
@@ -51,7 +52,9 @@ def summary(rounds: dict[str, list[dict[str, Any]]]) -> dict[str, dict[str, Any]
     """One row for each system."""
     rows = {}
     for name, runs in rounds.items():
-        calls = {call: {at: median(runs, "calls", call, at) for at in ("p50_ms", "p99_ms")} for call in CALLS}
+        # A round without a call of some kind was the slowest, so a median of the other rounds would be too good.
+        answered = [call for call in CALLS if all(call in run["calls"] for run in runs)]
+        calls = {call: {at: median(runs, "calls", call, at) for at in ("p50_ms", "p99_ms")} for call in answered}
         rows[name] = {
             "what": WHAT[name.translate(WITHOUT_DIGITS)],
             "rate": round(median(runs, "rate"), 1),
@@ -63,8 +66,8 @@ def summary(rounds: dict[str, list[dict[str, Any]]]) -> dict[str, dict[str, Any]
         }
         if ours := rounds.get("usher-tls" if name.endswith("-tls") else "usher"):
             rows[name]["usher_ratio"] = round(ratio(ours, runs), 2)
-            spent = median(runs, "cpu_us_per_call", "system") / median(ours, "cpu_us_per_call", "system")
-            rows[name]["cpu_ratio"] = round(spent, 2)
+            our_cpu = samples(median(ours, "cpu_us_per_call", "system"), "usher's processor time")
+            rows[name]["cpu_ratio"] = round(median(runs, "cpu_us_per_call", "system") / our_cpu, 2)
     return rows
 
 
@@ -76,7 +79,8 @@ def table(rows: dict[str, dict[str, Any]]) -> str:
     for name, row in rows.items():
         line = f"{name:14} {row['rate']:8.0f} {'{rate_min:.0f}..{rate_max:.0f}'.format_map(row):>15}"
         for call in CALLS:
-            latency = "{p50_ms:.1f} / {p99_ms:.1f}".format_map(row["calls"][call])
+            times = row["calls"].get(call)
+            latency = "{p50_ms:.1f} / {p99_ms:.1f}".format_map(times) if times else NO_SAMPLES
             line += f" {latency:>21}"
         cpu = row["cpu_us_per_call"]
         line += f" {row['errors']:6} {cpu['system']:11.0f} {cpu['load']:7.0f}"

@@ -18,11 +18,11 @@ from typing import Any
 
 from needs import Needs, prepare
 from processes import clean_environment, cpu_seconds
-from report import machine, summary, table, versions
+from report import CALLS, machine, summary, table, versions
 from settings import SYSTEMS, Settings, seconds
 from systems import start
 from usher_kit import Failed
-from usher_kit.figures import origin_of, record
+from usher_kit.figures import origin_of, record, samples
 
 # The longest time that a load needs to connect and to stop.
 LOAD_EXTRA_SECONDS = 60.0
@@ -54,7 +54,7 @@ def measure(name: str, settings: Settings, needs: Needs) -> dict[str, Any]:
             if load.returncode != 0:
                 raise Failed(f"the load for {name} ended with {load.returncode}: {said.decode(errors='replace')}")
     run = json.loads(report)["runs"][0]
-    used = [(end - begin) / run["answers"] * 1e6 for begin, end in zip(before, after)]
+    used = [(end - begin) / samples(run["answers"], name) * 1e6 for begin, end in zip(before, after)]
     run["cpu_us_per_call"] = {"system": used[0], "load": used[1]}
     return run
 
@@ -101,8 +101,11 @@ def main() -> int:
         out = Path(settings.out)
         out.parent.mkdir(parents=True, exist_ok=True)
         out.write_text(json.dumps(figures, indent=2, ensure_ascii=False) + "\n", encoding="utf-8")
-    if set(SYSTEMS) <= set(rows):
+    if origin and set(SYSTEMS) <= set(rows):
         published = {name: rows[name] for name in SYSTEMS}
+        for name, row in published.items():
+            for call in CALLS:
+                samples(row["calls"].get(call), f"{call} on {name}")
         load = {"clients": settings.clients, "rounds": settings.rounds, "duration": settings.duration}
         record("bench-peers", origin, {"load": load, **published}, sum(row["errors"] for row in published.values()))
     return 0

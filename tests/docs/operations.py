@@ -13,11 +13,11 @@ from usher_kit.manual import Block, fill
 
 # Shorter versions of long measurements.
 SHORTER = {
-    "--clients 1,64,1000 --duration 10s": "--clients 1,8 --duration 1s --warmup 100ms",
+    "--clients 1,64,1000 --duration 10s": "--clients 1,8 --count 100 --duration 90s --warmup 0s",
     "--rate 500,1000,2000 --clients 256": "--rate 50,100 --clients 8 --duration 1s --warmup 100ms",
     "--sessions 100000 --interval 300s": "--sessions 50 --interval 2s --clients 8",
     "--kills 20": "--kills 1 --clients 8",
-    "--duration 30s": "--clients 8 --duration 1s --warmup 100ms",
+    "--duration 30s": "--clients 8 --count 100 --duration 90s --warmup 0s",
     "--count 100000": "--count 50",
     "--sessions 100000 --per-call 1000": "--sessions 50 --per-call 10 --duration 1s",
 }

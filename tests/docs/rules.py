@@ -62,7 +62,7 @@ class Reader:
 
     def in_repository(self, block: Block) -> None:
         """Runs a short version of a benchmark in the root folder of the repository."""
-        small = f"BINARY={self._usher} CLIENTS=1 RATES=50 DURATION=1s WARMUP=100ms KILLS=1 SESSIONS=50 ROUNDS=5"
+        small = f"BINARY={self._usher} CLIENTS=1 CALLS=50 RATES=50 DURATION=1s WARMUP=0s KILLS=1 SESSIONS=50 ROUNDS=5"
         shorter = {
             "make bench OUT=facts/bench.json": f"make bench {small} OUT={self._folder}/bench.json",
             "bench/verify.py": "bench/verify.py --rounds 5",

@@ -19,6 +19,7 @@ from pathlib import Path
 
 from usher_kit import Cluster, Json, until
 from usher_kit.cluster import cluster_on_disk
+from usher_kit.figures import samples
 
 from .pool import CORES, Pool, sell
 
@@ -82,7 +83,7 @@ def cpu_per_call(cluster: Cluster, plain: Pool) -> float:
     before = used()
     load = ["--rate", RATE, "--duration", f"{SECONDS}s", "--warmup", "0s"]
     answers: int = cluster.command("bench", "--license-key", plain.key, *load)["runs"][0]["answers"]
-    return (used() - before) / answers * 1e6
+    return (used() - before) / samples(answers, "seat calls") * 1e6
 
 
 def main() -> None:

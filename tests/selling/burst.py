@@ -28,7 +28,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from usher_kit import require_isolation
+from usher_kit import figures, require_isolation
 
 from .servers import three_nodes
 from .stand_in import Endpoint, Json, Stripe, sign
@@ -134,6 +134,8 @@ def report(way: str, samples: Path, rounds: list[dict[str, Period]]) -> float:
     for name in rounds[0]:
         periods = [each[name] for each in rounds]
         ms = [(end - start) * 1000 for start, end in calls if any(a <= start < b for a, b in periods)]
+        # Quantiles need two values.
+        figures.samples(ms[1:], f"acquire in the period {name}")
         p99[name] = statistics.quantiles(ms, n=100, method="inclusive")[98]
         print(
             f"{way}: {name:<11}{statistics.mean(b - a for a, b in periods):5.1f} s a round, {len(ms):6} acquires, "

@@ -7,12 +7,23 @@ import os
 import re
 import subprocess
 from pathlib import Path
+from typing import TypeVar
 
 from .checks import expect
 from .client import Json
 from .commands import REPOSITORY
 
 FIGURES = REPOSITORY / "bench" / "figures.json"
+NO_SAMPLES = "no samples"
+
+T = TypeVar("T")
+
+
+def samples(measured: T | None, of: str) -> T:
+    """Returns what was measured. Ends the benchmark if that is nothing, as it can be on a busy machine."""
+    if not measured:
+        raise SystemExit(f"{NO_SAMPLES} of {of}; measure for longer, or on a machine with less load")
+    return measured
 
 
 def origin(build: str) -> Json | None:
