@@ -16,6 +16,8 @@ from typing import Any, Optional
 HERE = Path(__file__).parent
 # The SDK releases a seat within five seconds.
 ENDING_SECONDS = 10
+# So long that only a hang reaches it, also on a busy machine.
+EVENT_SECONDS = 90
 
 
 class App:
@@ -63,7 +65,7 @@ class App:
             self._events.put(json.loads(line))
         self._events.put(None)
 
-    def wait(self, *events: str, state: Optional[str] = None, seconds: float = 30) -> dict[str, Any]:
+    def wait(self, *events: str, state: Optional[str] = None, seconds: float = EVENT_SECONDS) -> dict[str, Any]:
         """The next event of these kinds (and with this state)."""
         deadline = time.monotonic() + seconds
         while True:

@@ -106,10 +106,11 @@ class Walk:
 
     def expiry(self) -> None:
         """the license expires"""
-        soon = datetime.now(timezone.utc) + timedelta(seconds=2)
-        key = self._catalogue.license("pro", seats=1, expires_at=soon.isoformat(timespec="milliseconds"))["license_key"]
-        time.sleep(2.5)
-        with self._app(LAPTOP, key) as app:
+        now = datetime.now(timezone.utc)
+        start, end = now - timedelta(days=365), now + timedelta(seconds=2)
+        sold = self._catalogue.license("pro", seats=1, starts_at=start.isoformat(), expires_at=end.isoformat())
+        until(lambda: self._cluster.must("GET", f"/licenses/{sold['id']}")["status"] == "expired", "the license ends")
+        with self._app(LAPTOP, sold["license_key"]) as app:
             refused = app.wait("refused")
         tell(f"{refused['code']}: {refused['message']}")
         check(refused["renewal_url"] is not None, "the refusal does not say where to renew")

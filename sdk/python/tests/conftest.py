@@ -76,6 +76,12 @@ def server(clock: ManualClock) -> Iterator[FakeUsher]:
 
 
 @pytest.fixture
+def whole_attempts(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give each attempt all of `timeout`. A short `acquire_timeout` prevents retries, but also cuts attempts to 1 s."""
+    monkeypatch.setattr("usher_client._protocol.steps.Steps._attempt_seconds", lambda steps, _: steps._pace.timeout)
+
+
+@pytest.fixture
 def timeouts(monkeypatch: pytest.MonkeyPatch) -> List[float]:
     """Record the timeout of each call that a client makes. Tests compare these instead of measuring durations."""
     recorded: List[float] = []

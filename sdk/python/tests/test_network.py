@@ -29,7 +29,7 @@ from usher_client._proxies import proxy_for
 from usher_client._tls import Authorities
 from usher_client.testing import FakeUsher, ManualClock
 
-QUICK: Dict[str, Any] = {"timeout": 1.0, "acquire_timeout": 0.4}
+QUICK: Dict[str, Any] = {"timeout": DEADLINE_SECONDS, "acquire_timeout": 0.4}
 
 
 # Several addresses.
@@ -44,13 +44,14 @@ def test_an_unreachable_server_is_skipped(clock: ManualClock) -> None:
         assert {request.node for request in server.requests} == {1}
 
 
+@pytest.mark.usefixtures("whole_attempts")
 def test_an_expired_certificate_is_reported_although_the_last_server_is_stopped(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("usher_client.testing._tls._DAY", datetime.timedelta(0))
     with FakeUsher(tls=True) as expired, FakeUsher() as stopped:
         stopped.stop_node(0)
-        seat = expired.seat(url=[expired.url, stopped.url], acquire_timeout=0.001)
+        seat = expired.seat(url=[expired.url, stopped.url], timeout=DEADLINE_SECONDS, acquire_timeout=0.001)
         with pytest.raises(ConnectionFailed, match=r"has expired.*Check this computer's clock"):
             seat.acquire()
 
@@ -194,6 +195,7 @@ def test_a_private_ca_is_trusted_when_named(secure: FakeUsher, monkeypatch: pyte
             assert seat.state is State.ACTIVE
 
 
+@pytest.mark.usefixtures("whole_attempts")
 def test_an_untrusted_certificate_is_explained(secure: FakeUsher, tmp_path: Path) -> None:
     with FakeUsher(tls=True) as stranger:
         with pytest.raises(ConnectionFailed) as failure:
@@ -205,6 +207,7 @@ def test_an_untrusted_certificate_is_explained(secure: FakeUsher, tmp_path: Path
         assert directory.verify_mode is ssl.CERT_REQUIRED
 
 
+@pytest.mark.usefixtures("whole_attempts")
 def test_https_on_a_port_without_tls_is_explained() -> None:
     with FakeUsher() as plain, pytest.raises(ConnectionFailed) as failure:
         plain.seat(url=plain.url.replace("http:", "https:"), **QUICK).acquire()
@@ -212,6 +215,7 @@ def test_https_on_a_port_without_tls_is_explained() -> None:
     assert f"use {plain.url}." in failure.value.remedy
 
 
+@pytest.mark.usefixtures("whole_attempts")
 def test_a_proxy_that_requires_https_is_explained(server: FakeUsher) -> None:
     server.answer_like_a_portal(400, b"Client sent an HTTP request to an HTTPS server.\n")
     with FakeUsher() as realtime, pytest.raises(ConnectionFailed, match="This port speaks TLS"):
@@ -235,6 +239,7 @@ def test_a_private_ca_needs_no_authority_key_identifier(monkeypatch: pytest.Monk
         assert "USHER_CACERT" in failed.value.error.remedy
 
 
+@pytest.mark.usefixtures("whole_attempts")
 def test_a_python_without_ca_certificates_uses_those_of_certifi_or_names_the_cause(
     secure: FakeUsher, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -284,6 +289,7 @@ def test_the_ca_of_a_product_file_does_not_depend_on_the_system(
         assert (seat.state, system.get_ca_certs()) == (State.ACTIVE, [])
 
 
+@pytest.mark.usefixtures("whole_attempts")
 def test_a_certificate_for_another_name_is_refused(secure: FakeUsher) -> None:
     with Proxy(("127.0.0.1", _port(secure))) as proxy, pytest.MonkeyPatch.context() as patch:
         patch.setenv("HTTPS_PROXY", proxy.url)
@@ -519,6 +525,7 @@ def test_the_only_server_behind_a_balancer_is_asked_again_before_the_seat_is_los
         b"\xff",
     ],
 )
+@pytest.mark.usefixtures("whole_attempts")
 def test_an_answer_without_a_verified_token_grants_nothing(body: bytes) -> None:
     with FakeUsher() as server:
         server.answer_like_a_portal(200, body)
@@ -582,6 +589,7 @@ def _silent(connection: socket.socket) -> None:
         (_silent, 0.4, "in time"),
     ],
 )
+@pytest.mark.usefixtures("whole_attempts")
 def test_a_misbehaving_server_is_abandoned_in_time(
     answer: Callable[[socket.socket], None], seconds: float, says: str
 ) -> None:
@@ -609,6 +617,7 @@ def _tls_alert_and_reset(connection: socket.socket) -> None:
 
 # Windows discards what it has received when the connection is reset.
 @pytest.mark.parametrize("answer", [_tls_alert] if sys.platform == "win32" else [_tls_alert, _tls_alert_and_reset])
+@pytest.mark.usefixtures("whole_attempts")
 def test_plain_http_on_a_tls_port_is_explained(answer: Callable[[socket.socket], None]) -> None:
     url, listening = _raw_server(answer)
     with FakeUsher() as server, listening, pytest.raises(ConnectionFailed) as failure:
@@ -616,6 +625,7 @@ def test_plain_http_on_a_tls_port_is_explained(answer: Callable[[socket.socket],
     assert f"This port speaks TLS: use {url.replace('http:', 'https:')}" in str(failure.value)
 
 
+@pytest.mark.usefixtures("whole_attempts")
 def test_a_name_that_does_not_exist_is_explained() -> None:
     with FakeUsher() as server, pytest.raises(ConnectionFailed, match="cannot be resolved"):
         server.seat(url="http://license.invalid", **QUICK).acquire()

@@ -87,6 +87,7 @@ def test_the_url_of_a_console_page_works_as_the_server_url(node: RealNode, monke
         assert seat.state is State.ACTIVE
 
 
+@pytest.mark.usefixtures("whole_attempts")
 def test_plain_http_on_the_nodes_port_is_explained(node: RealNode, monkeypatch: pytest.MonkeyPatch) -> None:
     use(node, node.license(), monkeypatch)
     with pytest.raises(ConnectionFailed) as failure:

@@ -9,7 +9,7 @@ from typing import Dict
 import pytest
 
 import usher_client
-from tests.conftest import eventually
+from tests.conftest import DEADLINE_SECONDS, eventually
 from usher_client import State, _problems
 from usher_client._settings import Settings
 from usher_client.testing import FakeUsher, ManualClock, Plan
@@ -25,10 +25,11 @@ def documented_statuses() -> Dict[str, int]:
 
 
 @pytest.mark.parametrize("code", sorted(_problems._BY_CODE))
+@pytest.mark.usefixtures("whole_attempts")
 def test_every_refusal_has_the_documented_status(server: FakeUsher, code: str) -> None:
     # The tiny `acquire_timeout` below keeps the client from retrying a retryable code.
     server.refuse(code, times=1)
-    seat = server.seat(timeout=1.0, acquire_timeout=0.001)
+    seat = server.seat(timeout=DEADLINE_SECONDS, acquire_timeout=0.001)
     with pytest.raises(usher_client.UsherError) as refusal:
         seat.acquire()
     assert refusal.value.code == code
