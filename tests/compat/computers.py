@@ -21,3 +21,9 @@ def start_job(api: Client, key: str, user: str, computer: str, **use: int) -> An
     return api.anonymous().call(
         "POST", "/licenses/acquire", job, usher_protocol="2", usher_user=user, usher_account=user
     )
+
+
+def spend(api: Client, key: str, amount: int) -> Answer:
+    """Spends from the meter `scans`, as the vendor's backend does."""
+    seat = api.anonymous().must("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "the-scanner"})
+    return api.call("POST", "/meters/spend", {"token": seat["signed_token"], "meter": "scans", "amount": amount})

@@ -1,8 +1,9 @@
-"""Adds the kinds of license that came with data formats 3 and 4 to a recorded data directory (a sample)."""
+"""Adds the kinds of license that came with data formats 3 to 5 to a recorded data directory (a sample)."""
 
 from __future__ import annotations
 
 import shutil
+from datetime import UTC, datetime
 from pathlib import Path
 
 from selling import guests
@@ -10,7 +11,7 @@ from selling.servers import Usher
 from selling.vendor import Vendor, acquire
 from usher_kit import Json
 
-from .computers import seat_of, start_job
+from .computers import seat_of, spend, start_job
 
 FAR = "2095-01-01T00:00:00Z"
 # Long enough that nothing in a sample expires while tests still use the sample.
@@ -126,3 +127,23 @@ def travel(node: Usher, folder: Path) -> str:
     key: str = add_license(node, "travel")["license_key"]
     with seat_of("traveller", key, folder, url=node.url):
         return key
+
+
+def meter(node: Usher) -> Json:
+    """Creates a license whose meter never resets, and has 240 left of its allowance, a top-up and its overage."""
+    add_plan(node, "scan", seats=3, meters={"scans": {"allowance": 500, "period": "never", "overage": 100}})
+    sold = add_license(node, "scan")
+    node.must("POST", f"/licenses/{sold['id']}/top-ups", {"meter": "scans", "amount": 200, "reference": "order-17"})
+    assert spend(node, sold["license_key"], 560).status == 200
+    return {"license": sold["id"], "key": sold["license_key"], "left": 240}
+
+
+def sell_elsewhere(node: Usher) -> Json:
+    """Creates a batch with a used and an unused key, and a sale of another shop. Returns their keys."""
+    batch = {"name": "spring", "plan": "coditect:pro", "customer": "EXAMPLE-1", "count": 2, "term_seconds": SECONDS}
+    node.must("POST", "/batches", batch)
+    used, unused = (item["license_key"] for item in node.must("POST", "/batches/spring/keys", {"from": 0})["keys"])
+    assert acquire(node, used, "first-use") == "granted"
+    sale = {"as_of": datetime.now(UTC).isoformat(), "email": "kim@buyer.example", "plan": "coditect:pro"}
+    sold = node.must("PUT", "/sales/paddle/sub-1", {**sale, "expires_at": FAR})
+    return {"keys": [used, unused, sold["license_key"]]}

@@ -117,6 +117,7 @@ def record(usher: Path, folder: Path, site: Path) -> None:
         vendor = sell(node, stripe, relay, receiver)
         computers, guest = kinds.activate(vendor, folder), kinds.upgrade(vendor)
         jobs, lab, traveller = kinds.share(node), kinds.count_users(node), kinds.travel(node, folder)
+        metered, elsewhere = kinds.meter(node), kinds.sell_elsewhere(node)
         kinds.erase(node)
         loan = lend(node, server, folder)
         grant(node, server, site)
@@ -127,11 +128,13 @@ def record(usher: Path, folder: Path, site: Path) -> None:
             f"licenses/{jobs['license']}/rules",
             *(f"licenses/{lab['license']}/{part}" for part in ("rules", "units")),
             f"licenses/{guest['license']}/billing",
+            f"licenses/{metered['license']}/top-ups",
+            "batches",
             f"licenses/{computers['studio']['license']}/billing",
             *(f"licenses/{computer['license']}/activations" for computer in computers.values()),
         ]
         facts = {"token": token, "loan": loan, "computers": computers, "jobs": jobs}
-        facts |= {"guest": guest, "lab": lab, "traveller": traveller}
+        facts |= {"guest": guest, "lab": lab, "traveller": traveller, "metered": metered, "elsewhere": elsewhere}
         lists = store.lists(node, (*VENDOR_LISTS, *of_licenses))
         store.write(folder, {**facts, "lists": lists, "audit": store.audit(node)})
         server.command("backup", "create")

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from usher_kit import Addresses, Json, Node, until
 
-from .computers import seat_of, start_job
+from .computers import seat_of, spend, start_job
 from .releases import RELEASES
 from .store import NO_STRIPE, lists
 from .test_files import Then
@@ -87,3 +87,13 @@ def test_purchased_upgrade_archived_plan_and_erasure_from_an_old_release_are_kep
         assert seat.license and seat.license.plan == "master"
     assert "archived" in str(api.call("POST", "/licenses", {"plan": "coditect:home", "customer": "EXAMPLE-1"}).body)
     assert "forgotten" not in str(lists(api, ("customers", "sessions", "audit"))).lower()
+
+
+@since(5)
+def test_meters_and_keys_sold_elsewhere_from_an_old_release_are_kept(node: Node, expected: Json) -> None:
+    api, metered = node.client(expected["token"]), expected["metered"]
+    until(lambda: confirm_clock(api), "the cluster's clock is right")
+    assert spend(api, metered["key"], metered["left"]).status == 200
+    assert spend(api, metered["key"], 1).body["code"] == "METER_LIMIT_REACHED"
+    for key in expected["elsewhere"]["keys"]:
+        api.anonymous().must("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "after-the-upgrade"})

@@ -11,7 +11,7 @@ use proptest::test_runner::TestRunner;
 
 use crate::format::Log;
 use crate::log::{Recording, START, VERSION};
-use crate::random::{self, Caller, Run, activations, lists, proposal, sharing};
+use crate::random::{self, Caller, Run, activations, lists, meters, proposal, sharing};
 
 const SHORT: usize = 160;
 const LONG: usize = 800;
@@ -24,6 +24,7 @@ pub(crate) fn record() -> Vec<Log> {
     add(12, random::run(SHORT..SHORT + 1).boxed());
     add(3, lists::upgraded(activations::run(LONG..LONG + 1)).boxed());
     add(6, sharing::run(LONG..LONG + 1).boxed());
+    add(12, meters::run(LONG..LONG + 1).boxed());
     logs
 }
 

@@ -12,7 +12,7 @@ use crate::random::cluster::raise;
 use crate::values::id;
 
 /// The cluster version of the release.
-pub(crate) const VERSION: u32 = 4;
+pub(crate) const VERSION: u32 = 5;
 
 pub(crate) const START: At = At::from_ms(1_795_341_600_000);
 
