@@ -30,7 +30,7 @@ FROM scratch
 COPY --from=server /image/ /
 LABEL org.opencontainers.image.title="usher" \
       org.opencontainers.image.description="License server" \
-      org.opencontainers.image.version="0.5.0" \
+      org.opencontainers.image.version="0.6.0" \
       org.opencontainers.image.licenses="Apache-2.0"
 USER 10001:10001
 ENV PATH=/usr/bin

@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   # Includes the pod of "helm test", which must work where everything else is denied.
   podSelector:
@@ -59,7 +59,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
   annotations:
     usher/replicas: "3"
     usher/seal-key: "none"
@@ -81,7 +81,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -92,7 +92,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   type: ClusterIP
   selector:
@@ -110,7 +110,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   clusterIP: None
   # Pods must find each other to become ready.
@@ -132,7 +132,7 @@ metadata:
   labels:
     app.kubernetes.io/name: usher
     app.kubernetes.io/instance: "usher"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
   annotations:
     # A change makes Kubernetes retry a waiting rollout at once.
     usher/rollout: guarded
@@ -197,7 +197,7 @@ spec:
               topologyKey: kubernetes.io/hostname
       containers:
         - name: usher
-          image: localhost/usher:0.5.0
+          image: localhost/usher:0.6.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>usher</groupId>
   <artifactId>usher-client</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <name>usher-client</name>
   <description>License client for Java: holds a seat, verifies it offline and releases it</description>
   <licenses>
