@@ -15,6 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from compat.releases import RELEASES
 from usher_kit import Cluster, Failed, Member, expect, try_command, until
 from usher_kit.applications import Applications
 
@@ -127,6 +128,10 @@ class Upgrade:
         cluster, node = self._cluster, self._cluster.nodes[0]
         cluster.let_lead(cluster.nodes[1])
         held = cluster.must("GET", "/cluster/upgrade")
+        if held["target_version"] == data_format_of(released):
+            expect(held["finished"], f"nothing is left to finish: {held}")
+            self.check("the release has the same data format, so a return to it stays possible")
+            return
         expect(held["held_by"] == [node.name] and held["finishes_at"] is None, f"the upgrade is held back: {held}")
         target, restarted = held["target_version"], time.monotonic()
         node.restart("upgrade.wait_seconds=2", usher=usher)
@@ -144,6 +149,11 @@ class Upgrade:
             raise Failed(f"the release changed data of a newer format: {', '.join(changed)}")
         node.start()
         self.check("the upgrade was finished automatically, and the release refuses the data")
+
+
+def data_format_of(released: Path) -> int:
+    """The data format of a release's binary, whose folder is named after its commit."""
+    return next(release.data_format for release in RELEASES if release.commit == released.parent.name)
 
 
 def files(folder: Path) -> dict[str, bytes]:
