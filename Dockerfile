@@ -2,9 +2,9 @@
 #
 # It uses no feature of BuildKit, because `gcloud builds submit --tag` may use Docker's older builder.
 
-ARG NODE_IMAGE=docker.io/library/node:22-bookworm-slim
+ARG NODE_IMAGE=docker.io/library/node:26-bookworm-slim
 # Must be Debian: the image gets its C library and certificate authorities from Debian's packages.
-ARG RUST_IMAGE=docker.io/library/rust:1.95.0-slim-bookworm
+ARG RUST_IMAGE=docker.io/library/rust:1.100.1-slim-bookworm
 
 FROM ${NODE_IMAGE} AS console
 WORKDIR /source/web-ui

@@ -8,6 +8,13 @@ SHELL := /bin/bash
 
 include scripts/tools.mk
 
+# rustup would download the pinned compiler even if that release is the default under another name, such as `stable`.
+PINNED_RUST := $(shell sed -n 's/^channel = "\(.*\.\).*"/\1/p' rust-toolchain.toml)
+DEFAULT_TOOLCHAIN := $(shell cd / && rustup show active-toolchain 2> /dev/null | awk 'NR == 1 { print $$1 }')
+ifneq ($(and $(DEFAULT_TOOLCHAIN),$(findstring rustc $(PINNED_RUST),$(shell cd / && rustc --version 2> /dev/null))),)
+export RUSTUP_TOOLCHAIN := $(DEFAULT_TOOLCHAIN)
+endif
+
 # CI builds each commit only once.
 ifdef CI
 export CARGO_INCREMENTAL := 0

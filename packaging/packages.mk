@@ -38,11 +38,6 @@ workflow-check: conda/linters ## Check the workflow for GitHub Actions, and all 
 	$(LINTERS)/actionlint -shellcheck $(LINTERS)/shellcheck .github/workflows/*.yml
 	@$(LINTERS)/shellcheck --severity warning --external-sources --source-path SCRIPTDIR $(SHELL_SCRIPTS)
 
-oldest-rust: debian/cc conda/oldest-rust ## Check that the server and the clients compile with the `rust-version` of Cargo.toml
-	for workspace in . sdk; do PATH="$(abspath $(VENV))/oldest-rust/bin:$$PATH" RUSTFLAGS= USHER_UI=none \
-		cargo check --locked --quiet --manifest-path $$workspace/Cargo.toml --target-dir $(TARGET)/oldest-rust \
-		$$([ $$workspace = . ] && echo --package usher || echo --workspace); done
-
 # The date of the commit, so that the same binary gives the same packages.
 packages bundle: export SOURCE_DATE_EPOCH ?= $(shell git log -1 --format=%ct 2> /dev/null || date +%s)
 packages: debian/packaging conda/helm $(PACKAGES_VENV)/.installed packaged-binary ## Build all packages into dist/: SIGNING_KEY=file BINARY=file

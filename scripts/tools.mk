@@ -145,8 +145,6 @@ CONDA_llama := 'llama.cpp ==9222 cpu*'
 CONDA_ollama := 'ollama 0.24.* cpu*'
 # No build of Node.js 24 or later for Windows was available from conda-forge. The workflow tests 26 on real Windows.
 CONDA_windows-runtimes := --platform win-64 nodejs=20 openjdk=17
-OLDEST_RUST = $(shell sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
-CONDA_oldest-rust = --no-deps rust=$(OLDEST_RUST) rust-std-$$(uname -m)-unknown-linux-gnu=$(OLDEST_RUST)
 
 conda/%:
 	@scripts/conda.sh $(VENV)/$* $(call tool_line,CONDA_$*)

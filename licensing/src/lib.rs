@@ -68,8 +68,8 @@ pub mod seat;
 pub mod sharing;
 pub mod site;
 
-pub use base::{actor, consistency, digest, id, join, merkle, time, version, write};
+pub use base::{actor, consistency, digest, encoding, id, join, merkle, time, version, write};
 pub use schema::{answer, audit, command, meta, outcome, row};
 
-use base::{bulk, by_hash, encoding, footprint, packed, sha256, tag_table};
+use base::{bulk, by_hash, footprint, packed, sha256, tag_table};
 use schema::{reject, validate};

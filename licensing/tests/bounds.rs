@@ -199,13 +199,13 @@ fn usage_hours_close_in_batches_of_two_hundred_and_carry_over_held_seats() {
         assert_eq!(world.ledger.take_changes().usage.len(), closed);
         assert_eq!(world.ledger.is_behind(), closed == 200);
     }
-    assert!(
+    assert_eq!(
         world
             .ledger
             .rows()
             .filter(|row| row.key().table() == Table::UsageHours)
-            .count()
-            == 300
+            .count(),
+        300
     );
     check_ledger(&world.ledger).unwrap();
 }

@@ -173,7 +173,7 @@ fn a_row_with_impossible_contents_is_noticed() {
         match row {
             Row::Meta(mut row) => {
                 // Corrupt a frontier of five leaves so that its size field says seven.
-                let mut bytes = postcard::to_stdvec(&row.audit).unwrap();
+                let mut bytes = postcard::to_vec(&row.audit).unwrap();
                 bytes[0] += 2;
                 row.audit = postcard::from_bytes::<Frontier>(&bytes).unwrap();
                 assert_eq!(row.audit.size(), 7);

@@ -158,7 +158,7 @@ impl<'a> Scale<'a> {
                     command,
                 };
                 let entry = Entry::at(self.world.at, vec![proposal]);
-                log += postcard::experimental::serialized_size(&entry).unwrap();
+                log += postcard::serialized_size(&entry).unwrap();
                 let outcome = ledger.apply(&entry).remove(0).outcome;
                 assert_eq!(
                     matches!(outcome, Outcome::Rejected(_)),

@@ -27,14 +27,14 @@ pub(crate) async fn read<T: DeserializeOwned>(from: &mut (impl AsyncRead + Unpin
     if bytes.len() < length {
         return Err(io::ErrorKind::UnexpectedEof.into());
     }
-    postcard::from_bytes(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
+    licensing::encoding::decode(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
 /// Writes one frame and flushes it.
 pub(crate) async fn write<T: Serialize>(to: &mut (impl AsyncWrite + Unpin), message: &T) -> io::Result<()> {
-    let mut head = Vec::with_capacity(FRAME_BYTES_USUAL);
-    head.extend([0; 4]);
-    let mut bytes = postcard::to_extend(message, head).map_err(io::Error::other)?;
+    let mut bytes = Vec::with_capacity(FRAME_BYTES_USUAL);
+    bytes.extend([0; 4]);
+    postcard::to_extend(message, &mut bytes).map_err(io::Error::other)?;
     let length = bytes.len() - 4;
     if length > FRAME_BYTES_MAX {
         return Err(io::Error::other(format!(
@@ -69,8 +69,8 @@ mod tests {
     fn a_chunk_is_encoded_as_the_list_of_bytes_that_released_nodes_expect() {
         for length in [0, 1, 128, 70_000] {
             let chunk: Vec<u8> = (0..=u8::MAX).cycle().take(length).collect();
-            let sent = postcard::to_stdvec(&Request::SnapshotChunk(chunk.clone())).unwrap();
-            assert_eq!(sent[1..], postcard::to_stdvec(&chunk).unwrap());
+            let sent = postcard::to_vec(&Request::SnapshotChunk(chunk.clone())).unwrap();
+            assert_eq!(sent[1..], postcard::to_vec(&chunk).unwrap());
             assert!(matches!(postcard::from_bytes(&sent), Ok(Request::SnapshotChunk(read)) if read == chunk));
         }
     }

@@ -231,7 +231,7 @@ fn weight(command: &Command) -> usize {
         {
             256
         }
-        other => postcard::experimental::serialized_size(other).unwrap_or(BATCH_BYTES_MAX),
+        other => postcard::serialized_size(other).unwrap_or(BATCH_BYTES_MAX),
     }
 }
 

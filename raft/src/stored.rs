@@ -7,12 +7,12 @@ use serde::de::DeserializeOwned;
 
 /// Encodes a value.
 pub(crate) fn encode<T: Serialize>(value: &T) -> Vec<u8> {
-    postcard::to_stdvec(value).expect("log data has no type that postcard cannot write")
+    postcard::to_vec(value).expect("log data has no type that postcard cannot write")
 }
 
 /// Decodes a value; `what` names it in the error.
 pub(crate) fn decode<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> io::Result<T> {
-    postcard::from_bytes(bytes)
+    licensing::encoding::decode(bytes)
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, format!("{what} cannot be read: {error}")))
 }
 

@@ -34,7 +34,7 @@ impl<T: Display> Member for Option<T> {
 
 /// An optional member as text; empty if it is missing or null.
 pub(super) fn text(member: Option<impl Display>) -> String {
-    member.map(|value| value.to_string()).unwrap_or_default()
+    member.map_or_default(|value| value.to_string())
 }
 
 /// The first text that is not empty.

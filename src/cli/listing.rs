@@ -104,7 +104,7 @@ async fn fetch_pages<'a>(
         let rows = PAGE_ROWS_MAX.min(wanted - items.len());
         let call = call.clone().with("limit", Some(rows)).with(parameter, cursor);
         let mut page = client.call(call).await?;
-        items.extend(page["items"].as_array_mut().map(std::mem::take).unwrap_or_default());
+        items.extend(page["items"].as_array_mut().map_or_default(std::mem::take));
         cursor = match &page[member] {
             Value::Number(position) => Some(position.to_string()),
             other => other.as_str().filter(|text| !text.is_empty()).map(str::to_owned),

@@ -38,7 +38,7 @@ fn compare(plan: &Plan, change: &Value, licenses: Option<u64>) -> Consequence {
     let stays = |name: &str| is_set(name) || !(removed(name) || replaced("entitlements", name));
     consequence.dropped_entitlements(&format!("{theirs} lose these entitlements"), plan.entitlements(), stays);
     let changed = |name: &str| {
-        let days = Some(&change["borrow_days"]).filter(|_| name == DAYS_ENTITLEMENT);
+        let days = (name == DAYS_ENTITLEMENT).then_some(&change["borrow_days"]);
         let given = [
             change["set_entitlements"].get(name),
             change["entitlements"].get(name),

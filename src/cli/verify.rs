@@ -255,7 +255,7 @@ fn for_people(
 }
 
 fn permit_for_people(claims: &PermitClaims) -> [(&'static str, Cell); 9] {
-    let date = |date: Option<UnixSeconds>| Cell::new(date.map(at).unwrap_or_default());
+    let date = |date: Option<UnixSeconds>| Cell::new(date.map_or_default(at));
     let entitlements: Vec<_> = claims.entitlements.iter().map(entitlement).collect();
     [
         ("product", Cell::new(claims.product.to_string())),

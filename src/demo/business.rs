@@ -183,10 +183,13 @@ impl Business<'_> {
 
     /// Lets the working hours pass until this many days before the present.
     async fn work_until(&mut self, ago: u32) -> Result<()> {
-        let (today, end) = (self.past.now().to_zoned(TimeZone::UTC).date(), self.before(ago));
+        let (today, end) = (
+            self.past.now().to_zoned_datetime(TimeZone::UTC).date(),
+            self.before(ago),
+        );
         for date in [today, today.tomorrow()?] {
             for hour in HOURS {
-                let at = date.at(hour, 0, 0, 0).to_zoned(TimeZone::UTC)?.timestamp();
+                let at = date.at(hour, 0, 0, 0).to_zoned_datetime(TimeZone::UTC)?.timestamp();
                 if at > self.past.now() + 2.minutes() && at < end - 2.minutes() {
                     self.past.reach(at).await?;
                     let noise = 0.75 + 0.3 * self.chance.open_unit();

@@ -95,12 +95,12 @@ pub(super) async fn days(past: &Past, keys: &[String], days: u32, progress: &imp
     let client = past.client();
     let mut held: Vec<VecDeque<String>> = vec![VecDeque::new(); BUSY.min(keys.len())];
     let (mut chance, mut calls, mut reported_at) = (Chance(2), 0, Instant::now());
-    let begin = past.now().to_zoned(TimeZone::UTC).date();
+    let begin = past.now().to_zoned_datetime(TimeZone::UTC).date();
     for day in 0..=days {
         let date = begin + i64::from(day).days();
         let weekday = date.weekday().to_monday_zero_offset();
         for hour in if weekday < 5 { WORKING } else { FREE } {
-            let at = date.at(*hour, 0, 0, 0).to_zoned(TimeZone::UTC)?.timestamp();
+            let at = date.at(*hour, 0, 0, 0).to_zoned_datetime(TimeZone::UTC)?.timestamp();
             if at < past.now() + 2.minutes() || at > time_of(&SystemClock) - 1.hour() {
                 continue;
             }

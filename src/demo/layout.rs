@@ -153,7 +153,7 @@ mod tests {
         assert_eq!(places[2].api_url(), "http://127.0.0.1:4630");
         assert_eq!(places[0].peer_address(), "127.0.0.1:4611");
         assert_eq!(places[1].ops_url(), "http://127.0.0.1:4622");
-        assert!(places[0].directory != places[1].directory);
+        assert_ne!(places[0].directory, places[1].directory);
     }
 
     #[test]

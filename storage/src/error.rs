@@ -141,7 +141,7 @@ pub enum Error {
 }
 
 fn owner(pid: Option<u32>) -> String {
-    pid.map(|pid| format!(" by process {pid}")).unwrap_or_default()
+    pid.map_or_default(|pid| format!(" by process {pid}"))
 }
 
 impl Error {

@@ -25,7 +25,7 @@ use usher_notices::{mail, webhooks};
 
 use crate::ports::reserve_ports;
 
-const NEVER: Duration = Duration::from_secs(86_400);
+const NEVER: Duration = Duration::from_hours(24);
 
 /// The timeout of every wait. It is much longer than anything takes, so that only a hang fails a test.
 const TIMEOUT: Duration = Duration::from_secs(90);

@@ -5,7 +5,7 @@ use crate::usher::{Dev, usher};
 #[test]
 fn an_unreachable_server_is_named_with_the_reason_and_the_next_step() {
     let ended = usher("license list --url http://127.0.0.1:1,http://127.0.0.1:2").expect_code(1);
-    assert!(ended.out.is_empty());
+    assert_eq!(ended.out, "");
     assert_eq!(
         ended.err,
         "error: no connection to any server\n  \
@@ -82,12 +82,7 @@ fn usage_errors_are_json_if_requested() {
         );
     }
     // An option after `--` belongs to the other program, and has no effect.
-    assert!(
-        usher("run --nonsense -- program -o json")
-            .expect_code(64)
-            .out
-            .is_empty()
-    );
+    assert_eq!(usher("run --nonsense -- program -o json").expect_code(64).out, "");
 }
 
 /// Starts a mock server that gives this answer to every call. Returns its address.

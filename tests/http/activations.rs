@@ -145,14 +145,14 @@ async fn permit_checks_are_stored_once_a_day_and_tolerate_only_one_changed_hardw
     let machine = Machine([1, 2, 3]);
     let permit = machine.acquire(&server, &sold.key, &[]).await.expect(200);
     let stored = || (server.rows(), server.audit_size());
-    leap(&server, &clock, Duration::from_secs(20 * 3_600)).await;
+    leap(&server, &clock, Duration::from_hours(20)).await;
     let before = stored();
     let later = machine.check(&server, &permit).await.expect(200);
     assert!(verified(&server, &later).expires_at > verified(&server, &permit).expires_at);
     assert_eq!(stored(), before);
     machine.acquire(&server, &sold.key, &[]).await.expect(200);
     assert_eq!(stored(), before);
-    leap(&server, &clock, Duration::from_secs(5 * 3_600)).await;
+    leap(&server, &clock, Duration::from_hours(5)).await;
     machine.check(&server, &permit).await.expect(200);
     assert_ne!(stored(), before);
 

@@ -84,7 +84,7 @@ async fn expired_cluster_certificate_blocks_new_seats_but_existing_sessions_are_
     let time = |member: &str| text(&cluster[member]).parse::<jiff::Timestamp>().unwrap();
     assert!(time("certified_until") < time("at"), "{cluster}");
     let answer = server.acquire(&sold.key, DESKTOP).await;
-    assert!(!answer.header("retry-after").is_empty());
+    assert_ne!(answer.header("retry-after"), "");
     let problem = answer.problem(503, "CERTIFICATE_EXPIRED");
     assert!(text(&problem["detail"]).contains("certificate expired at"), "{problem}");
     assert_eq!(in_use(&server, &sold.license).await, 1);

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::activations::Machine;
 use crate::support::{Answer, MovableClock, Sold, TestServer, text, until, with_clock};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 /// A server with a license that expires in 30 days.
 async fn with_license() -> (TestServer, Arc<MovableClock>, Sold) {

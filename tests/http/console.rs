@@ -121,7 +121,7 @@ async fn unchanged_console_file_is_answered_with_not_modified() {
     }
     let (status, _, body) = raw(&server, &path, &[("if-none-match", "\"other\"")]).await;
     assert_eq!(status, 200);
-    assert!(!body.is_empty());
+    assert_ne!(body, [0_u8; 0]);
 }
 
 #[tokio::test]

@@ -326,7 +326,7 @@ async fn stored_refusal_counts_are_deleted_once_no_statistic_can_need_them() {
     server.refuse(&server.sell_and_revoke().await, 20).await;
     let has_documents = || server.rows().iter().any(|row| matches!(row, Row::Document(_)));
     until("the stored count", async || has_documents().then_some(())).await;
-    leap(&server, &clock, Duration::from_secs(368 * 86_400)).await;
+    leap(&server, &clock, Duration::from_hours(368 * 24)).await;
     until("its deletion", async || (!has_documents()).then_some(())).await;
 }
 
@@ -368,5 +368,5 @@ async fn paging_as_a_member_returns_exactly_the_licenses_of_their_customer() {
     assert_eq!(listed("&sort=free").await, own);
     own.sort();
     assert_eq!(listed("").await, own);
-    assert!(listed("&customer=crm-2").await.is_empty());
+    assert_eq!(listed("&customer=crm-2").await, [""; 0]);
 }

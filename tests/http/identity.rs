@@ -52,8 +52,7 @@ impl<'s> Browser<'s> {
             let mut pairs = location.query_pairs();
             pairs
                 .find(|(known, _)| known == name)
-                .map(|(_, value)| value.into_owned())
-                .unwrap_or_default()
+                .map_or_default(|(_, value)| value.into_owned())
         };
         assert_eq!(
             (value("client_id"), value("code_challenge_method")),
@@ -535,7 +534,7 @@ async fn issuer_named_in_the_callback_must_match_the_provider() {
         world
             .provider
             .grant("code", &begun.challenge, Some(world.key.sign(&claims)));
-        let iss = iss.map(|iss| format!("&iss={iss}")).unwrap_or_default();
+        let iss = iss.map_or_default(|iss| format!("&iss={iss}"));
         let path = format!("/sign-in/callback?code=code&state={}{iss}", begun.state);
         let answer = browser.get(&path, &begun.cookie).await;
         if is_right {

@@ -222,7 +222,7 @@ async fn indexed_totals_match_a_scan_as_licenses_approach_their_end() {
     // Add a license that stays in the group which the other one leaves. Only then would an outdated index show.
     nodes.license(json!({"plan": "pro", "customer": "crm-2"})).await;
     for ending in [[0, 0, 1], [0, 1, 1], [1, 1, 1], [0, 0, 0]] {
-        leap(&nodes.scanning, &clock, Duration::from_secs(26 * 86_400)).await;
+        leap(&nodes.scanning, &clock, Duration::from_hours(26 * 24)).await;
         nodes.compare_all("26 days").await;
         let summary = nodes.indexed.get("/summary").await.expect(200);
         assert_eq!(

@@ -164,7 +164,7 @@ async fn sessions_are_listed_newest_first_searched_and_sorted() {
         (&items[0]["heartbeat_seconds"], &items[0]["offline"]),
         (&json!(300), &json!("lenient"))
     );
-    assert!(walk(&server, "/sessions?customer=nobody").await.0.is_empty());
+    assert_eq!(walk(&server, "/sessions?customer=nobody").await.0, [Value::Null; 0]);
 }
 
 #[tokio::test]

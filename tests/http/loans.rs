@@ -184,7 +184,7 @@ async fn the_status_warns_of_a_loan_that_holds_its_seat_after_its_date() {
     let path = format!("/licenses/{}/borrow", sold.license);
     server.post(&path, borrow(1, 2)).await.expect(200);
     for is_overdue in [false, true] {
-        leap(&server, &clock, Duration::from_secs(60 * 3_600)).await;
+        leap(&server, &clock, Duration::from_hours(60)).await;
         let notices = server.get("/cluster").await.expect(200)["notices"].to_string();
         assert_eq!(notices.contains(&format!("A loan of {}", sold.license)), is_overdue);
     }

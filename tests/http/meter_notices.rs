@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::support::{Answer, MovableClock, Options, Sold, TestServer, leap, text, until};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 struct World {
     server: TestServer,

@@ -247,7 +247,7 @@ async fn periods_count_from_the_first_use_also_after_the_term_has_got_another_en
 async fn no_period_begins_in_the_last_three_days_of_a_term() {
     let server = TestServer::start().await;
     server.sell(json!({"meters": {"pages": {"allowance": 10}}})).await;
-    let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
+    let today = jiff::Timestamp::now().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
     let month_days = (today.saturating_add(jiff::Span::new().months(1)) - today).get_days();
     for days in month_days..=month_days + 3 {
         let term = days * 86_400;

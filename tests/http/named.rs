@@ -126,7 +126,7 @@ async fn named_seat_works_only_for_its_assignee_and_is_free_after_unassignment()
         assert!(text(&problem["detail"]).contains(phrase), "{problem}");
     }
     world.unassign("ann@acme.example").await.problem(404, "NOT_FOUND");
-    assert!(world.listed("").await.is_empty());
+    assert_eq!(world.listed("").await, [Value::Null; 0]);
 }
 
 #[tokio::test]

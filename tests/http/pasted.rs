@@ -91,7 +91,7 @@ async fn a_license_is_found_by_its_complete_key() {
         .post(&format!("/licenses/{}/rotate-key", sold.license), json!({}))
         .await
         .expect(200);
-    assert!(ids(by_header(&former).await.expect(200)).is_empty());
+    assert_eq!(ids(by_header(&former).await.expect(200)), [Value::Null; 0]);
     let problem = by_header("CODI-1").await.problem(400, "INVALID_REQUEST");
     assert_eq!(problem["errors"][0]["field"], "License-Key");
 }

@@ -374,12 +374,7 @@ async fn login_cookie_does_not_authorise_cross_site_writes() {
     ] {
         call(header).await.problem(403, "FORBIDDEN");
     }
-    assert!(
-        server.get("/customers").await.expect(200)["items"]
-            .as_array()
-            .unwrap()
-            .is_empty()
-    );
+    assert_eq!(server.get("/customers").await.expect(200)["items"], json!([]));
     call(Some(("Origin", format!("http://{host}")))).await.expect(201);
     let strange = server
         .client

@@ -399,7 +399,7 @@ async fn forged_explanation_link_is_rejected_and_guessing_is_rate_limited() {
     loop {
         let answer = explain(&server, &link).await;
         if answer.status == 429 {
-            assert!(!answer.header("retry-after").is_empty());
+            assert_ne!(answer.header("retry-after"), "");
             answer.problem(429, "RATE_LIMITED");
             break;
         }
@@ -440,9 +440,9 @@ async fn explanation_link_is_valid_for_thirty_days() {
             .await
             .problem(409, "SEAT_LIMIT_REACHED"),
     );
-    leap(&server, &clock, Duration::from_secs(29 * 86_400)).await;
+    leap(&server, &clock, Duration::from_hours(29 * 24)).await;
     explain(&server, &link).await.expect(200);
-    leap(&server, &clock, Duration::from_secs(2 * 86_400)).await;
+    leap(&server, &clock, Duration::from_hours(48)).await;
     explain(&server, &link).await.problem(404, "NOT_FOUND");
 }
 

@@ -35,7 +35,7 @@ impl World {
     /// Advances the clock by days, in steps that do not count as a jump.
     async fn days(&self, days: u64) {
         for _ in 0..days {
-            leap(&self.server, &self.clock, Duration::from_secs(86_400)).await;
+            leap(&self.server, &self.clock, Duration::from_hours(24)).await;
         }
     }
 

@@ -282,7 +282,7 @@ async fn guessing_login_codes_is_rate_limited() {
             .problem(401, "TOKEN_INVALID");
     }
     let answer = world.redeem(&redemption(&code, "v")).await;
-    assert!(!answer.header("retry-after").is_empty());
+    assert_ne!(answer.header("retry-after"), "");
     answer.problem(429, "RATE_LIMITED");
     // Passwords have a separate limit, so guessing codes does not prevent others from signing in.
     let wrong = json!({"email": ann.email, "password": "not the password at all"});

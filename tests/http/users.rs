@@ -413,7 +413,7 @@ async fn cached_keys_are_used_while_the_provider_is_unavailable() {
     world.provider.go_down(true);
     world.pass(Duration::from_secs(3_600)).await;
     world.acquire_as("laptop", "ann").await.expect(200);
-    world.pass(Duration::from_secs(86_400)).await;
+    world.pass(Duration::from_hours(24)).await;
     let answer = world.acquire_as("laptop", "ann").await;
     assert_eq!(answer.header("retry-after"), "10");
     answer.problem(503, "PROVIDER_UNAVAILABLE");

@@ -37,5 +37,5 @@ fn default(key: &str) -> String {
     };
     let mut all = sources.resolve().unwrap().shown.into_iter();
     let set = all.find(|shown| shown.key == key && !shown.value.is_empty());
-    set.map(|shown| format!("`{}`", shown.value)).unwrap_or_default()
+    set.map_or_default(|shown| format!("`{}`", shown.value))
 }

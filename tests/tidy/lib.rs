@@ -102,7 +102,7 @@ fn only_one_file_reads_a_clock_and_draws_randomness() {
         [
             "SystemTime::now",
             "Timestamp::now",
-            "Zoned::now",
+            "ZonedDateTime::now",
             "std::time::Instant",
             "getrandom::",
             "OsRng",
@@ -315,6 +315,6 @@ fn odd_phrases_are_found_in_docs_comments_and_messages_but_not_in_names() {
     );
     assert_eq!(found("/// Whoever was refused asks anew."), ["anew", "whoever"]);
     assert_eq!(found("    bail!(\"the certificate is over\");"), ["is over"]);
-    assert!(found("event(\"anew\", if session.is_over() { `tells` })").is_empty());
-    assert!(found("program.do(\"give-back\")").is_empty());
+    assert_eq!(found("event(\"anew\", if session.is_over() { `tells` })"), [""; 0]);
+    assert_eq!(found("program.do(\"give-back\")"), [""; 0]);
 }

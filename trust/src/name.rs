@@ -67,35 +67,51 @@ macro_rules! name {
 
 name!(
     /// A cluster's id: the subject of a certificate and the issuer of session tokens.
-    ClusterId, "`clu_` and 1 to 64 characters of 0-9 a-z", |text| is_id(text, "clu_")
+    ClusterId,
+    "`clu_` and 1 to 64 characters of 0-9 a-z",
+    |text| is_id(text, "clu_")
 );
 name!(
     /// A license's id.
-    LicenseId, "`lic_` and 1 to 64 characters of 0-9 a-z", |text| is_id(text, "lic_")
+    LicenseId,
+    "`lic_` and 1 to 64 characters of 0-9 a-z",
+    |text| is_id(text, "lic_")
 );
 name!(
     /// A customer's id.
-    CustomerId, "`cus_` and 1 to 64 characters of 0-9 a-z", |text| is_id(text, "cus_")
+    CustomerId,
+    "`cus_` and 1 to 64 characters of 0-9 a-z",
+    |text| is_id(text, "cus_")
 );
 name!(
     /// A person's id.
-    PersonId, "`per_` and 1 to 64 characters of 0-9 a-z", |text| is_id(text, "per_")
+    PersonId,
+    "`per_` and 1 to 64 characters of 0-9 a-z",
+    |text| is_id(text, "per_")
 );
 name!(
     /// A session's public name; not its secret `session_id`.
-    SessionName, "`ses_` and 1 to 64 characters of 0-9 a-z", |text| is_id(text, "ses_")
+    SessionName,
+    "`ses_` and 1 to 64 characters of 0-9 a-z",
+    |text| is_id(text, "ses_")
 );
 name!(
     /// An activation's public name.
-    ActivationName, "`act_` and 1 to 64 characters of 0-9 a-z", |text| is_id(text, "act_")
+    ActivationName,
+    "`act_` and 1 to 64 characters of 0-9 a-z",
+    |text| is_id(text, "act_")
 );
 name!(
     /// A product's code, such as `coditect`.
-    ProductCode, "a code of 1 to 64 bytes without control characters", is_code
+    ProductCode,
+    "a code of 1 to 64 bytes without control characters",
+    is_code
 );
 name!(
     /// A plan's code, such as `pro`.
-    PlanCode, "a code of 1 to 64 bytes without control characters", is_code
+    PlanCode,
+    "a code of 1 to 64 bytes without control characters",
+    is_code
 );
 
 fn is_id(text: &str, prefix: &str) -> bool {

@@ -33,20 +33,24 @@ macro_rules! number {
 
 number!(
     /// A point in time: whole seconds since 1970, UTC.
-    UnixSeconds(u64), "whole seconds since 1970"
+    UnixSeconds(u64),
+    "whole seconds since 1970"
 );
 number!(
     /// A duration in whole seconds.
-    Seconds(u64), "a whole number of seconds"
+    Seconds(u64),
+    "a whole number of seconds"
 );
 number!(
     /// The number of the command that a token refers to; a later token of the same session has a larger one. It uses
     /// all 64 bits, so a reader must not store it in a float.
-    Seq(u64), "a whole number of 64 bits"
+    Seq(u64),
+    "a whole number of 64 bits"
 );
 number!(
     /// How many issuer certificates may follow below a certificate in a chain; 0 for a cluster.
-    PathLength(u32), "a whole number of at most 32 bits"
+    PathLength(u32),
+    "a whole number of at most 32 bits"
 );
 
 macro_rules! shown_as_number {

@@ -14,7 +14,7 @@ use crate::span::Span;
 use crate::{Mix, run_name};
 
 /// The maximum duration of a load.
-const LASTS: Duration = Duration::from_secs(24 * 3_600);
+const LASTS: Duration = Duration::from_hours(24);
 
 /// Clients that hold a seat each, with pauses between heartbeats.
 #[derive(Debug)]

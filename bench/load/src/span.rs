@@ -40,7 +40,7 @@ impl Span {
         now < self.end
             && self
                 .calls_left
-                .fetch_update(Ordering::Relaxed, Ordering::Relaxed, one_less)
+                .try_update(Ordering::Relaxed, Ordering::Relaxed, one_less)
                 .is_ok()
     }
 }

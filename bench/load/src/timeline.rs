@@ -133,12 +133,12 @@ mod tests {
 
     #[test]
     fn time_before_the_first_and_after_the_last_answer_is_not_a_gap() {
-        assert!(timeline(&[500]).gaps(0).is_empty());
-        assert!(timeline(&[]).gaps(0).is_empty());
+        assert_eq!(timeline(&[500]).gaps(0), []);
+        assert_eq!(timeline(&[]).gaps(0), []);
     }
 
     #[test]
     fn answer_after_the_end_is_not_recorded() {
-        assert!(timeline(&[0, 1_000_000]).gaps(0).is_empty());
+        assert_eq!(timeline(&[0, 1_000_000]).gaps(0), []);
     }
 }

@@ -196,7 +196,7 @@ mod tests {
                 });
             })
         };
-        assert!(a_day_later(true, Some(20 + DAY)).is_empty());
+        assert_eq!(a_day_later(true, Some(20 + DAY)), [""; 0]);
         assert_eq!(a_day_later(false, Some(20 + DAY)), ["TermStartsOnce"]);
         for end in [None, Some(19), Some(25), Some(20 + 2 * DAY)] {
             assert_eq!(a_day_later(true, end), ["TermStartsOnce"], "{end:?}");
@@ -205,11 +205,11 @@ mod tests {
 
     #[test]
     fn seat_may_be_reused_after_its_permit_expires_or_a_deactivation_was_attempted() {
-        assert!(invariants(|seen| seen.permits.push(permit(3, "c", 4))).is_empty());
+        assert_eq!(invariants(|seen| seen.permits.push(permit(3, "c", 4))), [""; 0]);
         let replaced = invariants(|seen| {
             seen.endings.push(("a".into(), 2_000_000));
             seen.permits.push(permit(3, "c", 2));
         });
-        assert!(replaced.is_empty());
+        assert_eq!(replaced, [""; 0]);
     }
 }

@@ -30,7 +30,7 @@ mod tests {
     #[test]
     fn checker_detects_a_clock_that_went_backwards() {
         let mut calls = [acquired(0, 10, "a", 5), acquired(20, 30, "b", 6)];
-        assert!(clock_monotone(&history(&calls)).is_empty());
+        assert_eq!(clock_monotone(&history(&calls)), [""; 0]);
         for (call, second) in calls.iter_mut().zip([9, 8]) {
             let Told::Held { at, .. } = &mut call.told else {
                 panic!("it holds")

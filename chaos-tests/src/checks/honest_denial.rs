@@ -132,13 +132,16 @@ mod tests {
     #[test]
     fn checker_detects_a_refusal_while_a_seat_was_free() {
         assert_eq!(honest_denial(&history(&[refused(0, 10, "a")]), &TERMS).len(), 1);
-        assert!(honest_denial(&history(&[acquired(0, 10, "b", 1), refused(20, 30, "a")]), &TERMS).is_empty());
+        assert_eq!(
+            honest_denial(&history(&[acquired(0, 10, "b", 1), refused(20, 30, "a")]), &TERMS),
+            [""; 0]
+        );
     }
 
     #[test]
     fn checker_detects_a_refusal_after_the_only_session_has_expired() {
         let gone = |at| history(&[acquired(0, 10, "b", 1), refused(at, at + 10, "a")]);
-        assert!(honest_denial(&gone(TICK), &TERMS).is_empty());
+        assert_eq!(honest_denial(&gone(TICK), &TERMS), [""; 0]);
         // A client received an answer in this period, so session time was running.
         let mut busy = gone(3 * TICK);
         busy.calls.extend((0..30).map(|at| {
@@ -151,7 +154,7 @@ mod tests {
         }));
         assert_eq!(honest_denial(&busy, &TERMS).len(), 1);
         // No client received an answer, so session time may have stopped.
-        assert!(honest_denial(&gone(3 * TICK), &TERMS).is_empty());
+        assert_eq!(honest_denial(&gone(3 * TICK), &TERMS), [""; 0]);
     }
 
     #[test]
@@ -163,14 +166,20 @@ mod tests {
         over.told = Told::Refused {
             code: "SESSION_EXPIRED".to_owned(),
         };
-        assert!(honest_denial(&history(&[lost, over, refused(50, 60, "a")]), &TERMS).is_empty());
+        assert_eq!(
+            honest_denial(&history(&[lost, over, refused(50, 60, "a")]), &TERMS),
+            [""; 0]
+        );
     }
 
     #[test]
     fn unanswered_acquire_that_is_answered_on_retry_holds_no_extra_seat() {
         let mut lost = refused(0, 10, "b");
         (lost.answered, lost.told) = (None, Told::Unknown);
-        assert!(honest_denial(&history(&[lost.clone(), refused(20, 30, "a")]), &TERMS).is_empty());
+        assert_eq!(
+            honest_denial(&history(&[lost.clone(), refused(20, 30, "a")]), &TERMS),
+            [""; 0]
+        );
         let mut then_refused = refused(0, 15, "b");
         then_refused.begun = 12;
         assert_eq!(

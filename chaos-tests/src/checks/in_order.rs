@@ -54,6 +54,9 @@ mod tests {
             in_order(&history(&[acquired(0, 10, "a", 5), acquired(20, 30, "b", 4)])).len(),
             1
         );
-        assert!(in_order(&history(&[acquired(0, 25, "a", 5), acquired(20, 30, "b", 4)])).is_empty());
+        assert_eq!(
+            in_order(&history(&[acquired(0, 25, "a", 5), acquired(20, 30, "b", 4)])),
+            [""; 0]
+        );
     }
 }

@@ -339,16 +339,16 @@ mod tests {
         let calls = [acquired(0, 10, "a", 1), acquired(20, 30, "b", 2)];
         assert_eq!(linearizable(&history(&calls), &TERMS).len(), 1);
         let later = [acquired(0, 10, "a", 1), acquired(20, 1_010, "b", 2)];
-        assert!(linearizable(&history(&later), &TERMS).is_empty());
+        assert_eq!(linearizable(&history(&later), &TERMS), [""; 0]);
     }
 
     #[test]
     fn refusal_is_linearizable_only_if_another_holder_has_the_seat() {
         assert_eq!(linearizable(&history(&[refused(0, 10, "a")]), &TERMS).len(), 1);
         let held = [acquired(0, 10, "b", 1), refused(5, 30, "a")];
-        assert!(linearizable(&history(&held), &TERMS).is_empty());
+        assert_eq!(linearizable(&history(&held), &TERMS), [""; 0]);
         let beside = [acquired(0, 30, "b", 1), refused(5, 10, "a")];
-        assert!(linearizable(&history(&beside), &TERMS).is_empty());
+        assert_eq!(linearizable(&history(&beside), &TERMS), [""; 0]);
     }
 
     #[test]
@@ -356,7 +356,7 @@ mod tests {
         let mut lost = acquired(0, 10, "b", 1);
         (lost.answered, lost.told) = (None, Told::Unknown);
         for then in [refused(20, 30, "a"), acquired(20, 30, "a", 2)] {
-            assert!(linearizable(&history(&[lost.clone(), then]), &TERMS).is_empty());
+            assert_eq!(linearizable(&history(&[lost.clone(), then]), &TERMS), [""; 0]);
         }
     }
 

@@ -190,7 +190,7 @@ mod tests {
             change((12, 18), "ann", false, Reply::Done),
             change((20, 30), "bob", true, Reply::Done),
         ];
-        assert!(broken(&one_after_the_other, &["bob"]).is_empty());
+        assert_eq!(broken(&one_after_the_other, &["bob"]), [""; 0]);
     }
 
     #[test]
@@ -200,7 +200,7 @@ mod tests {
             change((20, 0), "bob", true, Reply::Unknown),
         ];
         assert_eq!(broken(&late, &["ann", "bob"]).len(), 1);
-        assert!(broken(&late, &["ann"]).is_empty());
+        assert_eq!(broken(&late, &["ann"]), [""; 0]);
     }
 
     #[test]
@@ -224,7 +224,7 @@ mod tests {
             change((0, 10), "ann", true, Reply::Done),
             change((20, 30), "bob", true, Reply::AllAssigned),
         ];
-        assert!(broken(&held, &["ann"]).is_empty());
+        assert_eq!(broken(&held, &["ann"]), [""; 0]);
         let had = [
             change((0, 10), "ann", true, Reply::Done),
             change((20, 30), "ann", false, Reply::HasNone),
@@ -236,7 +236,7 @@ mod tests {
     fn confirmed_changes_must_show_in_the_final_assignments() {
         let assigned = [change((0, 10), "ann", true, Reply::Done)];
         assert_eq!(broken(&assigned, &[]).len(), 1);
-        assert!(broken(&assigned, &["ann"]).is_empty());
+        assert_eq!(broken(&assigned, &["ann"]), [""; 0]);
         let taken = [
             change((0, 10), "ann", true, Reply::Done),
             change((20, 30), "ann", false, Reply::Done),
@@ -252,7 +252,7 @@ mod tests {
             change((30, 40), "ann", false, Reply::Done),
             change((50, 60), "ann", true, Reply::Done),
         ];
-        assert!(broken(&late, &[]).is_empty());
-        assert!(broken(&late, &["ann"]).is_empty());
+        assert_eq!(broken(&late, &[]), [""; 0]);
+        assert_eq!(broken(&late, &["ann"]), [""; 0]);
     }
 }

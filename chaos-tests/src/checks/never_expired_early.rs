@@ -64,6 +64,9 @@ mod tests {
             never_expired_early(&history(&[acquired(0, 10, "a", 1), beat(500, 600)]), &TERMS).len(),
             1
         );
-        assert!(never_expired_early(&history(&[acquired(0, 10, "a", 1), beat(900, 1_600)]), &TERMS).is_empty());
+        assert_eq!(
+            never_expired_early(&history(&[acquired(0, 10, "a", 1), beat(900, 1_600)]), &TERMS),
+            [""; 0]
+        );
     }
 }

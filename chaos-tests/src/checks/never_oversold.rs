@@ -49,6 +49,6 @@ mod tests {
             1
         );
         let later = [acquired(0, 10, "a", 1), acquired(1_000, 1_010, "b", 2)];
-        assert!(never_oversold(&history(&later), &TERMS).is_empty());
+        assert_eq!(never_oversold(&history(&later), &TERMS), [""; 0]);
     }
 }

@@ -43,6 +43,6 @@ mod tests {
         let calls = [acquired(0, 10, "a", 1), refused(20, 30, "a"), refused(20, 30, "b")];
         assert_eq!(one_seat_per_holder(&history(&calls), &TERMS).len(), 1);
         let late = [acquired(0, 10, "a", 1), refused(20, 1_001, "a")];
-        assert!(one_seat_per_holder(&history(&late), &TERMS).is_empty());
+        assert_eq!(one_seat_per_holder(&history(&late), &TERMS), [""; 0]);
     }
 }

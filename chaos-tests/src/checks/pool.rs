@@ -173,7 +173,7 @@ mod tests {
     fn jobs_that_run_together_must_fit_every_limit() {
         use Project::{Limited, Other, Reserved};
         let granted = |jobs| two_jobs(acquired(20, 30, "b", 2), jobs);
-        assert!(granted([(6, Other), (2, Reserved)]).is_empty());
+        assert_eq!(granted([(6, Other), (2, Reserved)]), [""; 0]);
         assert_eq!(
             granted([(6, Other), (3, Reserved)]),
             ["UnitsNeverOversold", "Linearizable"]
@@ -188,7 +188,7 @@ mod tests {
     #[test]
     fn checker_accepts_a_refusal_only_if_a_limit_is_reached() {
         let refused = |cores| two_jobs(refused(20, 30, "b"), [(5, Project::Other), (cores, Project::Other)]);
-        assert!(refused(2).is_empty());
+        assert_eq!(refused(2), [""; 0]);
         assert_eq!(refused(1), ["Linearizable"]);
     }
 

@@ -145,8 +145,7 @@ async fn call(name: &'static str, machines: Machines, answered: Answered) -> tur
 fn quorums(drill: &Drill, name: &str) -> Vec<BTreeSet<NodeId>> {
     drill
         .cluster(name)
-        .map(|cluster| cluster.status().member_list.quorums)
-        .unwrap_or_default()
+        .map_or_default(|cluster| cluster.status().member_list.quorums)
 }
 
 fn votes(drill: &Drill, name: &str) -> bool {

@@ -217,7 +217,7 @@ mod tests {
             beats: 9_999,
             ..Applications::default()
         };
-        assert!(seen.broken().is_empty());
+        assert_eq!(seen.broken(), [""; 0]);
         seen.lapsed.push("one".to_owned());
         assert_eq!(seen.broken().len(), 1);
         seen.failed.insert("NO_LEADER".to_owned(), 2);

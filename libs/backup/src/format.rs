@@ -116,7 +116,7 @@ impl Cipher {
         if let Some(part) = part.filter(|part| part.len() > PART_BYTES_MAX) {
             return Err(Error::PartTooLarge(part.len()));
         }
-        let mut chunk = part.map(block::compress_prepend_size).unwrap_or_default();
+        let mut chunk = part.map_or_default(block::compress_prepend_size);
         let nonce = self.next_nonce();
         let encrypted = self.key.seal_in_place_append_tag(nonce, Aad::empty(), &mut chunk);
         encrypted.expect("the size of a part is limited");

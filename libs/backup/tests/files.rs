@@ -100,7 +100,7 @@ async fn parts_are_compressed_and_only_their_key_opens_them() {
     let file = folder.write(&parts).await;
     assert!(file.len() < 6 << 20);
     assert!(!file.windows(8).any(|bytes| bytes == b"a secret"));
-    assert!(folder.read(&key(1)).await.unwrap() == parts);
+    assert_eq!(folder.read(&key(1)).await.unwrap(), parts);
     assert!(matches!(folder.read(&key(2)).await, Err(Error::WrongKey { .. })));
     let listed = folder.store.list().await.unwrap();
     assert_eq!(

@@ -4,7 +4,7 @@ use jiff::civil::{Date, Time};
 use jiff::fmt::strtime;
 use jiff::fmt::temporal::Pieces;
 use jiff::tz::TimeZone;
-use jiff::{SignedDuration, Span, Timestamp, Zoned};
+use jiff::{SignedDuration, Span, Timestamp, ZonedDateTime};
 
 use super::characters::without_prefix;
 use super::fault::Fault;
@@ -56,7 +56,10 @@ pub fn whole_day(at: Timestamp, edge: Edge, zone: &TimeZone) -> Option<Date> {
 ///
 /// The fault, if the result is outside the range of the calendar.
 pub fn after(at: Timestamp, span: Span, zone: &TimeZone) -> Result<Timestamp, Fault> {
-    let later = at.to_zoned(zone.clone()).checked_add(span).map_err(|_| too_far())?;
+    let later = at
+        .to_zoned_datetime(zone.clone())
+        .checked_add(span)
+        .map_err(|_| too_far())?;
     let is_in_days = span.years(0).months(0).weeks(0).days(0).is_zero();
     if let Some(day) = whole_day(at, Edge::Ends, zone).filter(|_| is_in_days) {
         let before_next = day.tomorrow().and_then(|next| next.saturating_add(span).yesterday());
@@ -96,7 +99,7 @@ pub fn day_or_time(text: &str, edge: Edge) -> Result<DayOrTime, Fault> {
     if let Ok(at) = text.parse::<Timestamp>() {
         return Ok(DayOrTime::Time(at));
     }
-    if let Ok(at) = text.parse::<Zoned>() {
+    if let Ok(at) = text.parse::<ZonedDateTime>() {
         return Ok(DayOrTime::Time(at.timestamp()));
     }
     let plain = without_utc(text);
@@ -144,7 +147,10 @@ pub fn seconds(text: &str) -> Option<u64> {
 ///
 /// The fault, if the result is outside the range of the calendar.
 pub fn from_now(span: Span, now: Timestamp) -> Result<Timestamp, Fault> {
-    let at = now.to_zoned(TimeZone::UTC).checked_add(span).map(|at| at.timestamp());
+    let at = now
+        .to_zoned_datetime(TimeZone::UTC)
+        .checked_add(span)
+        .map(|at| at.timestamp());
     let at = at.ok().filter(|at| *at >= Timestamp::UNIX_EPOCH);
     at.ok_or_else(|| Fault::Date("is outside the range of the calendar".to_owned()))
 }
@@ -223,7 +229,7 @@ pub fn license_time(text: &str, edge: Edge, now: Timestamp) -> Result<DayOrTime,
 /// The fault in the text.
 pub fn term(text: &str) -> Result<Span, Fault> {
     let expected = || Fault::Date("is not a duration; write one such as 365d, 12mo or 1y".to_owned());
-    let span = span(text).filter(|span| span.is_positive()).ok_or_else(expected)?;
+    let span = span(text).filter(jiff::Span::is_positive).ok_or_else(expected)?;
     check_units(text).map(|()| span)
 }
 

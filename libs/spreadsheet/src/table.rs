@@ -101,7 +101,7 @@ fn headings(row: &Row, columns: usize) -> Vec<String> {
 
 /// A column's name as in a spreadsheet: `A` to `Z`, then `AA`.
 fn column_name(column: usize) -> String {
-    let before = (column / 26).checked_sub(1).map(column_name).unwrap_or_default();
+    let before = (column / 26).checked_sub(1).map_or_default(column_name);
     format!("{before}{}", char::from(b"ABCDEFGHIJKLMNOPQRSTUVWXYZ"[column % 26]))
 }
 

@@ -58,5 +58,5 @@ fn stored_entry(world: &World, number: u64) -> Vec<u8> {
         }
     };
     let proposals = (number * PER_ENTRY..(number + 1) * PER_ENTRY).map(acquire).collect();
-    postcard::to_stdvec(&Entry::at(At::from_ms(world.at + number), proposals)).unwrap()
+    postcard::to_vec(&Entry::at(At::from_ms(world.at + number), proposals)).unwrap()
 }

@@ -166,83 +166,121 @@ macro_rules! id {
 
 id!(
     /// A document within its collection.
-    DocumentId, "doc", 16
+    DocumentId,
+    "doc",
+    16
 );
 id!(
     /// A cluster: one vendor's ledger.
-    ClusterId, "clu", 16
+    ClusterId,
+    "clu",
+    16
 );
 id!(
     /// An epoch of a cluster.
-    EpochId, "epo", 16
+    EpochId,
+    "epo",
+    16
 );
 id!(ProductId, "prd", 16);
 id!(
     /// A plan of a product.
-    PlanId, "pln", 16
+    PlanId,
+    "pln",
+    16
 );
 id!(CustomerId, "cus", 16);
 id!(LicenseId, "lic", 16);
 id!(
     /// An API token of an operator or a program.
-    ApiTokenId, "tok", 10
+    ApiTokenId,
+    "tok",
+    10
 );
 id!(
     /// A join token, without its secret.
-    JoinTokenId, "jtk", 10
+    JoinTokenId,
+    "jtk",
+    10
 );
 id!(
     /// A person who may sign in.
-    PersonId, "per", 16
+    PersonId,
+    "per",
+    16
 );
 id!(
     /// A web login of a person, without its secret.
-    LoginId, "lgn", 10
+    LoginId,
+    "lgn",
+    10
 );
 id!(
     /// An identity provider.
-    ProviderId, "idp", 16
+    ProviderId,
+    "idp",
+    16
 );
 id!(
     /// A keyed hash of an identity provider and an account there.
-    SubjectHash, "sub", 32
+    SubjectHash,
+    "sub",
+    32
 );
 id!(
     /// A request: the hash of the client's id for it and its resource.
-    RequestId, "req", 16
+    RequestId,
+    "req",
+    16
 );
 id!(
     /// A holder: a keyed hash of the fingerprint (or fingerprint and instance) under one license.
-    HolderKey, "hld", 16
+    HolderKey,
+    "hld",
+    16
 );
 id!(
     /// SHA-256 of a session's secret id. Lists, logs and the audit log show [`SessionHash::public`] instead.
-    SessionHash, "ssh", 32
+    SessionHash,
+    "ssh",
+    32
 );
 id!(
     /// The public name of a session: the first 80 bits of its [`SessionHash`].
-    SessionName, "ses", 10
+    SessionName,
+    "ses",
+    10
 );
 id!(
     /// A keyed hash of a secret: of a license key, an API token, a join token, a login or an invitation.
-    SecretHash, "sec", 32
+    SecretHash,
+    "sec",
+    32
 );
 id!(
     /// SHA-256 of the `hardware_id` text, as in session tokens.
-    FingerprintHash, "fph", 32
+    FingerprintHash,
+    "fph",
+    32
 );
 
 id!(
     /// A meter: a hash of its name.
-    MeterId, "met", 16
+    MeterId,
+    "met",
+    16
 );
 id!(
     /// A top-up of a license: a hash of its meter and its reference.
-    TopUpId, "top", 16
+    TopUpId,
+    "top",
+    16
 );
 id!(
     /// The public name of a hold: a hash of its secret id.
-    HoldId, "hol", 16
+    HoldId,
+    "hol",
+    16
 );
 
 impl SessionHash {

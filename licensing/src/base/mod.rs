@@ -6,7 +6,7 @@ pub(crate) mod bulk;
 pub(crate) mod by_hash;
 pub mod consistency;
 pub mod digest;
-pub(crate) mod encoding;
+pub mod encoding;
 pub(crate) mod footprint;
 pub mod id;
 pub mod join;

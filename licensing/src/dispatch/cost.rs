@@ -23,7 +23,7 @@ impl Ledger {
     /// An upper bound of the bytes that a command costs: its log entry plus the memory that it adds. Its audit records
     /// are not counted, because they are smaller than this sum or than the rows that the command removes.
     pub fn weigh(&self, command: &Command) -> u64 {
-        let encoded = postcard::experimental::serialized_size(command).unwrap_or(0) as u64;
+        let encoded = postcard::serialized_size(command).unwrap_or(0) as u64;
         PROPOSAL_BYTES
             + encoded
             + match command.adds() {

@@ -292,7 +292,7 @@ impl Ledger {
             let session = self
                 .session(holding.session)
                 .map(|session| (session.license, session.holder));
-            if session != Some(own).filter(|_| !matches!(holding.tenure, Tenure::OfflineApp { .. })) {
+            if session != (!matches!(holding.tenure, Tenure::OfflineApp { .. })).then_some(own) {
                 let problem = "it is a ghost with a live session, or its holder has no such session";
                 return Err(LoadError::Impossible { row, problem });
             }

@@ -35,7 +35,7 @@ impl Ledger {
     /// A value that is combined with the sequence number by XOR. It depends on the cluster's id, so that an id from
     /// another cluster matches no command here.
     fn mask(&self, id: RequestId) -> u64 {
-        let cluster = self.cluster_id().map(|cluster| *cluster.as_bytes()).unwrap_or_default();
+        let cluster = self.cluster_id().map_or_default(|cluster| *cluster.as_bytes());
         let hash = Sha256::new()
             .chain_update(cluster)
             .chain_update(&id.as_bytes()[..SEQ_FROM])

@@ -142,7 +142,7 @@ fn check_small<T: Serialize + DeserializeOwned + Debug + PartialEq>(file: &str, 
 
 fn encoded<N: ToString, T: Serialize + DeserializeOwned + Debug + PartialEq>(examples: Vec<(N, T)>) -> Examples {
     let encode = |(name, example): (N, T)| {
-        let bytes = postcard::to_stdvec(&example).unwrap();
+        let bytes = postcard::to_vec(&example).unwrap();
         assert_eq!(postcard::from_bytes::<T>(&bytes).unwrap(), example);
         (name.to_string(), bytes)
     };
@@ -151,7 +151,7 @@ fn encoded<N: ToString, T: Serialize + DeserializeOwned + Debug + PartialEq>(exa
 
 /// Checks that every variant of an enum has an example. The first encoded byte of an enum is its variant's number.
 fn check_every_variant_is_there<N, T: Serialize + DeserializeOwned>(examples: &[(N, T)]) {
-    let number = |(_, example): &(N, T)| usize::from(postcard::to_stdvec(example).unwrap()[0]);
+    let number = |(_, example): &(N, T)| usize::from(postcard::to_vec(example).unwrap()[0]);
     let names = variants::<T>();
     let present: Vec<_> = examples.iter().map(|example| names[number(example)]).collect();
     assert_eq!(present, names, "one example for each variant, in their order");

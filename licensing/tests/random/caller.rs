@@ -103,19 +103,7 @@ impl Caller {
                 self.calls += 1;
                 let call = request.map_or(self.calls << 8, u64::from);
                 let mut session = [0; 32];
-                session[..11].copy_from_slice(&[
-                    license,
-                    holder,
-                    instance.map_or(0xff, |instance| instance),
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                ]);
+                session[..11].copy_from_slice(&[license, holder, instance.unwrap_or(0xff), 0, 0, 0, 0, 0, 0, 0, 0]);
                 session[3..11].copy_from_slice(&call.to_be_bytes());
                 let mut name = [0; 16];
                 name.copy_from_slice(&session[..16]);

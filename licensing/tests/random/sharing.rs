@@ -64,7 +64,7 @@ const CLIENTS: &[Maker] = &[
     Maker(10, |dice| {
         let holdings = dice.ledger.holdings_of(busy_license(dice));
         Command::Release {
-            session: dice.one_of(holdings).map(|row| row.session).unwrap_or_default(),
+            session: dice.one_of(holdings).map_or_default(|row| row.session),
         }
     }),
     Maker(2, |dice| {
@@ -271,7 +271,7 @@ fn ticket<'a>(dice: &mut Dice<'a>, is_wanted: impl Fn(&Ticket) -> bool) -> Optio
 }
 
 fn ticket_no(dice: &mut Dice<'_>, is_wanted: impl Fn(&Ticket) -> bool) -> TicketNo {
-    ticket(dice, is_wanted).map(|ticket| ticket.no).unwrap_or_default()
+    ticket(dice, is_wanted).map_or_default(|ticket| ticket.no)
 }
 
 /// Rebuilds the acquire that is encoded in a session hash.
@@ -290,7 +290,7 @@ fn acquire(ledger: &Ledger, license: LicenseId, hash: [u8; 32], replaces: Option
         })),
     };
     // License 1 begins without units.
-    let named = Some(named(cores, solvers)).filter(|_| license != license_id(1));
+    let named = (license != license_id(1)).then_some(named(cores, solvers));
     let details = [
         named.map(Detail::Use),
         Some(Detail::Facts(facts(machine, project).into())),

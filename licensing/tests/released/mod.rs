@@ -78,7 +78,7 @@ fn replay((commit, version): Release, log: &Log, mut restart: impl FnMut(Ledger)
     for (index, step) in log.steps.iter().enumerate() {
         let entry: Entry = postcard::from_bytes(&step.entry).unwrap();
         assert_eq!(
-            postcard::to_stdvec(&entry).unwrap(),
+            postcard::to_vec(&entry).unwrap(),
             step.entry,
             "entries keep their bytes"
         );

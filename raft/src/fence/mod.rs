@@ -160,7 +160,7 @@ impl Fence {
 
     /// Checks a peer that has connected, before any of its requests is handled. Release 0.1.0 sends no greeting.
     pub(crate) fn check(&self, peer: NodeId, greeting: Option<Greeting>) -> Result<(), String> {
-        if self.is_stranger(peer, greeting.map(|greeting| greeting.epoch).unwrap_or_default()) {
+        if self.is_stranger(peer, greeting.map_or_default(|greeting| greeting.epoch)) {
             return Err(format!("node {peer} is in another epoch"));
         }
         if let Some(greeting) = greeting {

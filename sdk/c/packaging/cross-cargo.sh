@@ -9,8 +9,7 @@ shift 2
 here=$(cd "$(dirname "$0")" && pwd)
 top=$(cd "$here/../../.." && pwd)
 tools=$top/.venv/cross
-# The newest version for which conda-forge has all these targets.
-rust=1.94.0
+rust=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' "$top/sdk/Cargo.toml")
 declare -A targets=(
     [windows-x64]=x86_64-pc-windows-msvc
     [linux-x64]=x86_64-unknown-linux-gnu [linux-arm64]=aarch64-unknown-linux-gnu
@@ -57,7 +56,7 @@ exec "$llvm/rust-lld" "\$@" /DEBUG:NONE "/LIBPATH:$kit" "$kit/\$start.o" "$kit/\
 END
     chmod +x "$kit/rust-lld"
     # Cargo does not track these two source files, so delete outputs that are older than they are.
-    for name in "$folder/$target"/*/deps/usher{.dll,_run.exe}; do
+    for name in "$folder/$target"/*/{deps,build/*/*/out}/usher{.dll,_run.exe}; do
         [[ $name -nt $here/windows-start.c && $name -nt $here/windows-version.rc ]] || rm -f "$name"
     done
     export CC_x86_64_pc_windows_msvc=$mingw-gcc AR_x86_64_pc_windows_msvc=$kit/llvm-lib

@@ -26,7 +26,7 @@ const FACT_CHARS_MAX: usize = 128;
 const SECONDS_MAX: u64 = 86_400;
 /// An acquire with this timeout asks each server once.
 const ONE_ROUND_SECONDS: f64 = 0.001;
-const WAIT_MAX: Duration = Duration::from_secs(30 * 86_400);
+const WAIT_MAX: Duration = Duration::from_hours(30 * 24);
 /// The characters that are percent-encoded in a header.
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 

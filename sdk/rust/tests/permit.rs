@@ -10,7 +10,7 @@ use usher_client::{ErrorKind, Options, Seat, State};
 
 /// Much longer than necessary, so that a test fails only if the client hangs.
 const DEADLINE: Duration = Duration::from_secs(60);
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 fn server(offline_for: OfflineFor) -> FakeUsher {
     let server = FakeUsher::start().unwrap();

@@ -111,7 +111,7 @@ impl Price {
             _ => return None,
         };
         let start = Timestamp::from_millisecond(start.ms().try_into().ok()?).ok()?;
-        let end = start.to_zoned(TimeZone::UTC).checked_add(length.ok()?).ok()?;
+        let end = start.to_zoned_datetime(TimeZone::UTC).checked_add(length.ok()?).ok()?;
         Some(At::from_ms(end.timestamp().as_millisecond().try_into().ok()?))
     }
 

@@ -137,9 +137,7 @@ impl Document for Progress {
 
 impl Progress {
     pub(crate) fn of(ledger: &Ledger) -> Self {
-        documents::get(ledger, documents::ONLY)
-            .map(|stored| stored.value)
-            .unwrap_or_default()
+        documents::get(ledger, documents::ONLY).map_or_default(|stored| stored.value)
     }
 
     pub(crate) fn change(ledger: &Ledger, transaction: &mut Transaction, change: impl FnOnce(&mut Self)) {

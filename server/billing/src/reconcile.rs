@@ -66,7 +66,7 @@ impl Run {
     pub fn step(&self, ledger: &Ledger, lookup: &LookupKey) -> Step {
         let stored = Record::of(ledger, &self.subscription.id);
         let revision = stored.as_ref().map(|stored| stored.revision);
-        let before = stored.map(|stored| stored.value).unwrap_or_default();
+        let before = stored.map_or_default(|stored| stored.value);
         let has_written = revision != self.began_at;
         if has_written && before.run != self.id {
             return Step::Overtaken;
@@ -171,7 +171,7 @@ impl Run {
             live: subscription.livemode,
             payer: subscription.customer.clone(),
             customer: customer.map(|id| present_customer(ledger, id)),
-            item: item.map(|item| item.id.clone()).unwrap_or_default(),
+            item: item.map_or_default(|item| item.id.clone()),
             plan: item.and_then(|item| plan_of(ledger, &item.price.id)),
             price: (self.price.clone().or_else(|| Price::of(&item?.price))).map(|price| Price {
                 whole_plan: is_whole_plan(ledger, &price.id),

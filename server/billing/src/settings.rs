@@ -122,9 +122,7 @@ impl Settings {
 
     pub(crate) fn with_revision(ledger: &Ledger) -> (Self, Option<Seq>) {
         let stored = documents::get::<Self>(ledger, ONLY);
-        let (mut settings, revision) = stored
-            .map(|stored| (stored.value, Some(stored.revision)))
-            .unwrap_or_default();
+        let (mut settings, revision) = stored.map_or_default(|stored| (stored.value, Some(stored.revision)));
         if settings.cluster != ledger.cluster_id() {
             settings.disconnect();
             settings.cluster = ledger.cluster_id();

@@ -41,7 +41,7 @@ fn hosts(ledger: &Ledger, is_meant: fn(&&Node) -> bool) -> Vec<String> {
 }
 
 pub fn all(ledger: &Ledger) -> Vec<String> {
-    let Stored { kept, forgotten } = documents::get(ledger, ONLY).map(|it| it.value).unwrap_or_default();
+    let Stored { kept, forgotten } = documents::get(ledger, ONLY).map_or_default(|it| it.value);
     let mut seen: BTreeSet<_> = hosts(ledger, |node| node.removed_at.is_none()).into_iter().collect();
     let is_local = |name: &String| name == "localhost" || name.parse().is_ok_and(|it: IpAddr| it.is_loopback());
     let removed = hosts(ledger, |node| node.removed_at.is_some()).into_iter().rev();

@@ -6,6 +6,7 @@
 use std::ffi::OsString;
 use std::fs;
 use std::io::{self, Write};
+use std::mem::DropGuard;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};
 
@@ -18,7 +19,7 @@ use rustix::process::geteuid;
 pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let beside = beside(path)?;
     let mut file = create_new(&beside)?;
-    let unfinished = Unfinished::new(&beside);
+    let unfinished = unfinished(&beside);
     if let Ok(before) = fs::metadata(path)
         && before.uid() != file.metadata()?.uid()
     {
@@ -27,7 +28,7 @@ pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     file.write_all(bytes)?;
     file.sync_all()?;
     fs::rename(&beside, path)?;
-    unfinished.finish();
+    DropGuard::dismiss(unfinished);
     fs::File::open(parent(path))?.sync_all()
 }
 
@@ -47,45 +48,24 @@ impl Reserved {
     pub fn new(path: &Path) -> io::Result<Self> {
         create_new(path)?;
         Ok(Self {
-            empty: Unfinished::new(path),
+            empty: unfinished(path),
         })
     }
 
     /// Writes the file.
     pub fn fill(self, bytes: &[u8]) -> io::Result<()> {
-        write(&self.empty.path, bytes)?;
-        self.empty.finish();
+        write(&self.empty, bytes)?;
+        DropGuard::dismiss(self.empty);
         Ok(())
     }
 }
 
-/// A file that is deleted unless it is finished.
-#[derive(Debug)]
-struct Unfinished {
-    path: PathBuf,
-    finished: bool,
-}
+/// A file that is deleted unless its guard is dismissed.
+type Unfinished = DropGuard<PathBuf, fn(PathBuf)>;
 
-impl Unfinished {
-    fn new(path: &Path) -> Self {
-        Self {
-            path: path.to_owned(),
-            finished: false,
-        }
-    }
-
-    fn finish(mut self) {
-        self.finished = true;
-    }
-}
-
-impl Drop for Unfinished {
-    fn drop(&mut self) {
-        if !self.finished {
-            // Ignore a failure here: the caller already gets the error that interrupted the write.
-            let _ = fs::remove_file(&self.path);
-        }
-    }
+fn unfinished(path: &Path) -> Unfinished {
+    // Ignore a failure here: the caller already gets the error that interrupted the write.
+    DropGuard::new(path.to_owned(), |path| _ = fs::remove_file(path))
 }
 
 /// Creates a directory and its parents, if missing.
@@ -221,7 +201,7 @@ mod tests {
         let reserved = Reserved::new(&path).unwrap();
         assert!(Reserved::new(&path).is_err());
         drop(reserved);
-        assert!(names(directory.path()).is_empty());
+        assert_eq!(names(directory.path()), [""; 0]);
         Reserved::new(&path).unwrap().fill(b"used").unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"used");
         assert_eq!(names(directory.path()), ["token"]);

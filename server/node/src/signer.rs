@@ -165,7 +165,7 @@ impl Signer {
     pub fn certificate_for_sites(&self) -> Option<(String, IssuerClaims)> {
         let certified = self.certified()?;
         let claims = certified.signer.certificate();
-        Some((certified.chain.first()?.clone(), claims.clone())).filter(|_| claims.limits.path.get() > 0)
+        (claims.limits.path.get() > 0).then_some((certified.chain.first()?.clone(), claims.clone()))
     }
 
     /// The signing key, for the files that a vendor and a site exchange.
@@ -180,22 +180,18 @@ impl Signer {
     /// The certificates that a client needs to verify a token, starting with the one that the root signed.
     pub fn chain(&self) -> Arc<[String]> {
         self.certified()
-            .map(|certified| Arc::clone(&certified.chain))
-            .unwrap_or_default()
+            .map_or_default(|certified| Arc::clone(&certified.chain))
     }
 
     /// When the certificate expires, after which nothing can be signed. Time 0 if there is no certificate.
     pub fn certified_until(&self) -> At {
         self.certified()
-            .map(|certified| point(certified.signer.certificate().limits.expires_at))
-            .unwrap_or_default()
+            .map_or_default(|certified| point(certified.signer.certificate().limits.expires_at))
     }
 
     /// The date of the newest certificate in the chain.
     pub fn certified_from(&self) -> At {
-        self.certified()
-            .map(|certified| certified.issued_at)
-            .unwrap_or_default()
+        self.certified().map_or_default(|certified| certified.issued_at)
     }
 
     /// Returns when a token for this allowance would expire, without signing one.

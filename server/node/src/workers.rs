@@ -19,7 +19,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(30);
 
 /// How long after its last panic a worker is reported as failing. It exceeds an hour, because some work runs only
 /// hourly.
-const FAILING_FOR: Duration = Duration::from_secs(90 * 60);
+const FAILING_FOR: Duration = Duration::from_mins(90);
 
 /// A panic's message is cut to this length, because it may quote a value of any size.
 const MESSAGE_CHARS_MAX: usize = 200;

@@ -270,7 +270,7 @@ impl Extras {
                 // Every trial has an end, so a license without one needs no lookup.
                 is_trial: allowance.license_until.is_some() && ledger.is_trial(allowance.license),
                 dates: ledger.dates(allowance.license),
-                owner: license.map(|license| Owner::of(ledger, license)).unwrap_or_default(),
+                owner: license.map_or_default(|license| Owner::of(ledger, license)),
                 ..Self::default()
             };
             if let Some(demand) = ledger.holding(allowance.session).map(|holding| &holding.demand) {

@@ -68,10 +68,7 @@ pub(crate) async fn user_of(
         let provider = &accepted.provider;
         let expected = Expected {
             provider,
-            audience: provider
-                .acquire_audience()
-                .map(|audience| &**audience)
-                .unwrap_or_default(),
+            audience: provider.acquire_audience().map_or_default(|audience| &**audience),
             nonce: None,
             unix_ms: api.unix_ms(),
         };

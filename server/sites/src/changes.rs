@@ -34,12 +34,12 @@ impl GrantChange {
 
 /// What the grant file `new` changes for a site that has the grant file `old`, if it is installed `now`.
 pub fn between(old: Option<&str>, new: &str, now: At) -> Vec<GrantChange> {
-    let (old, new) = (old.map(crate::file_text).unwrap_or_default(), crate::file_text(new));
+    let (old, new) = (old.map_or_default(crate::file_text), crate::file_text(new));
     let Ok(grant) = read_grant_unverified(&new) else {
         return Vec::new();
     };
     let now = grant.issued_at.max(seconds(now));
-    let before = read_grant_unverified(&old).map(|it| it.licenses).unwrap_or_default();
+    let before = read_grant_unverified(&old).map_or_default(|it| it.licenses);
     let mut changes = Vec::new();
     if let (Ok(old), Ok(new)) = (root_of_grant(&old), root_of_grant(&new))
         && old != new

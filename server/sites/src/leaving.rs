@@ -84,7 +84,7 @@ pub(crate) fn end_in(ledger: &Ledger, grant: &GrantClaims, id: LicenseId) -> Opt
 pub(crate) fn why_not_free(ledger: &Ledger, license: LicenseId) -> Option<String> {
     let site = at_site(ledger, license)?.value.site;
     let record = site_id(&site).and_then(|id| documents::get::<SiteRecord>(ledger, id));
-    let record = record.map(|it| it.value).unwrap_or_default();
+    let record = record.map_or_default(|it| it.value);
     let free = format!("free it with `usher grant free-license {site} {license}`");
     let granted = format!("{license} is already granted to the site {site}");
     if record.leaving().any(|it| it.license == license) {

@@ -68,8 +68,7 @@ fn notice(ledger: &Ledger, allotment: &Allotment) -> Option<String> {
     let (product, plan) = (&ledger.product(plan.product)?.code, &plan.code);
     (pooled < granted && granted < UNLIMITED).then(|| {
         let dated = first_end(ledger, allotment, |it| it.seats > 0)
-            .map(|end| format!(" Some end at {end}; assign those with `usher license extra-seats`."))
-            .unwrap_or_default();
+            .map_or_default(|end| format!(" Some end at {end}; assign those with `usher license extra-seats`."));
         format!(
             "{empty}The pools of {product}:{plan} have only {pooled} of its {granted} granted seats. Assign the rest with \
              `usher license update POOL --seats N`.{dated}"
@@ -91,8 +90,7 @@ fn unit_notices(ledger: &Ledger, allotment: &Allotment) -> Option<Vec<String>> {
     }
     let notice = |(name, pooled, granted)| {
         let dated = first_end(ledger, allotment, |it| it.units.contains_key(name))
-            .map(|end| format!(" Some end at {end}; assign those with `usher license add-units`."))
-            .unwrap_or_default();
+            .map_or_default(|end| format!(" Some end at {end}; assign those with `usher license add-units`."));
         format!(
             "{pools} have only {pooled} of its {granted} granted {name}. Assign the rest with `usher license units`.{dated}"
         )

@@ -140,8 +140,7 @@ impl SiteGrant {
             units: license
                 .units
                 .as_ref()
-                .map(|claims| PlanUnits::of(&units::from_claims(claims)))
-                .unwrap_or_default(),
+                .map_or_default(|claims| PlanUnits::of(&units::from_claims(claims))),
             activation: settings(license).activation.as_ref().map(ActivationSettings::of),
             updates_until: license.updates_until.map(|until| Timestamp(point(until))),
             additions: license.additions.iter().map(addition).collect(),

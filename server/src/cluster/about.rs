@@ -77,7 +77,7 @@ fn if_sent<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<Op
 
 impl About {
     fn to_bytes(&self) -> Vec<u8> {
-        postcard::to_stdvec(self).expect("postcard can always serialise plain data of known length")
+        postcard::to_vec(self).expect("postcard can always serialise plain data of known length")
     }
 
     /// Decodes this data from a node's status report.
@@ -218,7 +218,7 @@ mod tests {
     fn status_report_is_compatible_with_release_0_2_in_both_directions() {
         let (version, sealed) = ("0.2.0".to_owned(), Some("why".to_owned()));
         let released: Released = (version, 7, SupportedVersion::OURS, None, None, None, None, sealed);
-        let mut about: About = postcard::from_bytes(&postcard::to_stdvec(&released).unwrap()).unwrap();
+        let mut about: About = postcard::from_bytes(&postcard::to_vec(&released).unwrap()).unwrap();
         assert_eq!((&about.sealed, &about.failing_workers), (&released.7, &None));
         about.failing_workers = Some(vec![WorkerReport {
             name: "mail".to_owned(),

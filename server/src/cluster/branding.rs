@@ -106,9 +106,7 @@ pub(crate) async fn set_branding(
 ) -> Result<Resource<Branding>, ApiError> {
     let new = request.value;
     let stored = api.cluster().ledger(|ledger| documents::get::<Links>(ledger, ONLY));
-    let (before, revision) = stored
-        .map(|stored| (stored.value, Some(stored.revision)))
-        .unwrap_or_default();
+    let (before, revision) = stored.map_or_default(|stored| (stored.value, Some(stored.revision)));
     let mut links = before.clone();
     for (field, edit, link) in [
         ("website_url", new.website_url, &mut links.website_url),

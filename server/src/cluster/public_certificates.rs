@@ -62,7 +62,7 @@ fn problem(standing: &Standing) -> Option<String> {
         ),
         None => format!("{name} has no public certificate"),
     };
-    let detail = detail.as_ref().map(|detail| format!(" ({detail})")).unwrap_or_default();
+    let detail = detail.as_ref().map_or_default(|detail| format!(" ({detail})"));
     let next = match (cause, standing.order_at.map(Timestamp)) {
         (Cause::Listener | Cause::NotOrdered, _) | (_, None) => String::new(),
         (Cause::RateLimit, Some(at)) => format!(" That is at {at}."),

@@ -65,7 +65,7 @@ impl Certificates {
             until: self.until,
             ..it
         };
-        let unsealed = Some(reported).filter(|_| about.sealed.is_none());
+        let unsealed = about.sealed.is_none().then_some(reported);
         unsealed.map(|it| if is_site { granted(it) } else { it })
     }
 
@@ -102,7 +102,7 @@ fn is_disowned(cluster: &Cluster, chain: &[String]) -> bool {
 }
 
 fn name(cluster: &Cluster, node: NodeId) -> Arc<str> {
-    cluster.ledger(|ledger| ledger.node(node).map(|it| it.name.clone()).unwrap_or_default())
+    cluster.ledger(|ledger| ledger.node(node).map_or_default(|it| it.name.clone()))
 }
 
 /// Formats nodes for a sentence, such as `nodes 1 (a), 2 (b)`.

@@ -67,7 +67,7 @@ impl Health {
             free_bytes: probes.platform.disk.free_bytes().ok(),
             snapshot: cluster.last_snapshot(),
             certified_until: probes.signer.certified_until(),
-            public: public.map(PublicCertificates::standings).unwrap_or_default(),
+            public: public.map_or_default(PublicCertificates::standings),
             api_certified_until: api_tls.and_then(|tls| x509::expiry(&tls.certificate())),
         }
     }

@@ -82,7 +82,7 @@ impl Facts {
     fn encode_backups(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
         let report = self.backups.as_ref();
         let good = report.and_then(|report| report.last_good.as_ref());
-        let (at, bytes) = good.map(|good| (good.at, good.bytes)).unwrap_or_default();
+        let (at, bytes) = good.map_or_default(|good| (good.at, good.bytes));
         let failures = report.map_or(0, |report| report.failures);
         gauge(
             encoder,

@@ -27,7 +27,7 @@ const LOOK_AFTER_ELECTION: Duration = Duration::from_millis(200);
 const CAUGHT_UP_WITHIN: Span = Span::from_secs(60);
 
 const CLOCKS_REPEATED_AFTER: Duration = Duration::from_secs(3_600);
-const ENDS_REPEATED_AFTER: Duration = Duration::from_secs(86_400);
+const ENDS_REPEATED_AFTER: Duration = Duration::from_hours(24);
 
 pub(super) async fn run((cluster, signer, api_tls): (Cluster, Arc<Signer>, Option<Arc<ApiTls>>)) {
     tokio::join!(biased; warn(&cluster, &signer, api_tls.as_deref()), watch_lag(&cluster));

@@ -80,7 +80,7 @@ impl Server {
         let parts = Parts {
             cluster: node.cluster().clone(),
             metrics: metrics(&config),
-            backups: config.backup.as_ref().map(Backups::new).unwrap_or_default(),
+            backups: config.backup.as_ref().map_or_default(Backups::new),
             public: config.public_certificates(node.cluster(), &platform),
             draining: Draining::default(),
             config,

@@ -1,5 +1,6 @@
 //! `usher backup verify`: proves that a backup can be restored.
 
+use std::mem::DropGuard;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -38,17 +39,6 @@ pub(super) struct Verify {
     scratch: Option<PathBuf>,
 }
 
-/// A directory with decrypted data, which is deleted however the command ends.
-struct Scratch(PathBuf);
-
-impl Drop for Scratch {
-    fn drop(&mut self) {
-        if let Err(error) = std::fs::remove_dir_all(&self.0) {
-            remark(&format!("warning: {} was not deleted: {error}", self.0.display()));
-        }
-    }
-}
-
 impl Verify {
     pub(super) async fn run(self, output: Output) -> Answered {
         let location = files::or_destination(self.choice.location, &Settings::default())?;
@@ -56,7 +46,12 @@ impl Verify {
         let (mut interrupt, mut terminate) = (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?);
         let name = format!("usher-verify-{:016x}", SystemEntropy.next_u64());
         let disk = Directory::open(&self.scratch.unwrap_or_else(std::env::temp_dir).join(name))?;
-        let _scratch = Scratch(disk.path().to_owned());
+        // The directory has decrypted data, so it is deleted however the command ends.
+        let _scratch = DropGuard::new(disk.path().to_owned(), |path| {
+            if let Err(error) = std::fs::remove_dir_all(&path) {
+                remark(&format!("warning: {} was not deleted: {error}", path.display()));
+            }
+        });
         let mut progress = progress::lines(remark);
         let (_, imported) = tokio::select! {
             loaded = Box::pin(load::load(&mut reader, Arc::new(disk), &mut progress)) => loaded,

@@ -122,6 +122,6 @@ fn removal(site: &Site) -> Consequence {
 }
 
 fn overlap(license: &str, end: &Time) -> String {
-    let end = end.timestamp().map(|end| end.to_string()).unwrap_or_default();
+    let end = end.timestamp().map_or_default(|end| end.to_string());
     format!("{license} can then be used twice: here at once, and at the site until {end}.")
 }

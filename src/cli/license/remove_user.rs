@@ -190,7 +190,7 @@ async fn remove(client: &Client, license: &License, names: &[String]) -> Result<
 async fn deny(client: &Client, license: &str, names: &[String]) -> Result<LicenseRules, CallError> {
     let old = client.call(api::get_rules(license)).await?;
     let (own, mut groups): (Vec<_>, Vec<_>) = old.groups().into_iter().partition(|group| group.name() == GROUP);
-    let mut members = own.first().map(RuleGroup::members).unwrap_or_default();
+    let mut members = own.first().map_or_default(RuleGroup::members);
     for name in names {
         let with_name = |mut list: Vec<String>| {
             list.retain(|known| known != name);

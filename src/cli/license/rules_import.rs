@@ -52,7 +52,7 @@ impl Import {
             "groups": made.groups(), "rules": made.rules(),
         });
         let preview = preview(client, &self.which.license, &rules).await?;
-        let mut warnings = preview.as_ref().map(api::RulesPreview::warnings).unwrap_or_default();
+        let mut warnings = preview.as_ref().map_or_default(api::RulesPreview::warnings);
         if applies {
             warnings = client
                 .call(api::set_rules(&self.which.license, &rules))

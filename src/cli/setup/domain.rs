@@ -80,7 +80,7 @@ impl Public {
         }
         // Earlier public names are kept, because applications may use them. A name that never had a certificate is
         // dropped.
-        let known = cluster.map(ClusterView::public_certificates).unwrap_or_default();
+        let known = cluster.map_or_default(ClusterView::public_certificates);
         let is_unused = |name: &PublicName| {
             known
                 .iter()

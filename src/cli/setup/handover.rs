@@ -164,10 +164,7 @@ pub(super) fn print(config: &Config, keys: &KeyFile, key_file: Option<&Path>, ou
     let (cluster, url) = (keys.identity.cluster.to_string(), config.api_url().to_string());
     let answer = json!({"cluster": cluster, "api_url": url, "root_file": root_file, "ca_file": ca_file, "root_key_file": key_file});
     let file = |path: Option<&Path>, what: &str| {
-        Cell::new(
-            path.map(|path| format!("{}  ({what})", path.display()))
-                .unwrap_or_default(),
-        )
+        Cell::new(path.map_or_default(|path| format!("{}  ({what})", path.display())))
     };
     let next = if keys.chain.is_empty() {
         "The cluster runs. Unless it has a grant, request one:\n\n  sudo usher grant request --out site.request\n\n"

@@ -124,7 +124,7 @@ impl Setup {
             root: public_root(root.as_ref(), self.root.as_deref())?,
             shared,
         };
-        let found_key = Some(&*key_file).filter(|_| root.is_some() && self.root_key.is_none());
+        let found_key = (root.is_some() && self.root_key.is_none()).then_some(&*key_file);
         // The key that was found may be the wrong one: on a rebuilt machine, setup creates a key before it learns that
         // the peers already have a cluster.
         if let Some(file) = found_key.filter(|_| machine::is_set_up()) {

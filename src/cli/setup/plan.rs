@@ -44,7 +44,7 @@ pub(super) fn shared(config: &Config) -> Values {
     let is_public = |url: &&ApiUrl| acme.names.all().iter().any(|name| name.to_string() == url.host());
     let address = config.api.advertise.get().filter(is_public);
     let values = [
-        ("api.advertise", address.map(ToString::to_string).unwrap_or_default()),
+        ("api.advertise", address.map_or_default(ToString::to_string)),
         ("acme.names", acme.names.to_string()),
         ("acme.accept_terms", acme.accept_terms.to_string()),
         ("acme.directory", acme.directory.to_string()),
@@ -101,7 +101,7 @@ pub(super) fn own_host<'a>(hosts: &'a [String], name: &str) -> Result<&'a str> {
 
 impl Plan {
     pub(super) fn code(&self) -> Result<String> {
-        let bytes = postcard::to_stdvec(&(self, &self.shared))?;
+        let bytes = postcard::to_vec(&(self, &self.shared))?;
         let checked = [&Sha256::digest(&bytes)[..CHECK_BYTES], &bytes].concat();
         Ok(format!("{PREFIX}{}", URL_SAFE_NO_PAD.encode(checked)))
     }

@@ -24,7 +24,7 @@ pub(super) fn read(file: Option<&Path>) -> io::Result<String> {
             let journal = Command::new("journalctl")
                 .args(["--unit=usher", "--output=cat", &lines])
                 .output();
-            last_lines(&journal.map(|journal| journal.stdout).unwrap_or_default()[..])
+            last_lines(&journal.map_or_default(|journal| journal.stdout)[..])
         }
     }
 }

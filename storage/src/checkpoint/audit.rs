@@ -149,13 +149,13 @@ fn stored(metadata: &impl ReadableTable<&'static str, &'static [u8]>) -> Result<
     };
     let payload = codec::open(Kind::AuditExtent, EXTENT.as_bytes(), wrapped.value())
         .map_err(|broken| broken.of(FILE, "the extent of the audit log"))?;
-    postcard::from_bytes(payload)
+    licensing::encoding::decode(payload)
         .map(Some)
         .map_err(|error| Error::corrupt(FILE, format!("the extent of the audit log: {error}")))
 }
 
 pub(super) fn store(tx: &WriteTransaction, extent: &Extent) -> Result<(), Error> {
-    let payload = postcard::to_stdvec(extent).expect("the extent is plain data, which postcard takes");
+    let payload = postcard::to_vec(extent).expect("the extent is plain data, which postcard takes");
     let wrapped = codec::wrap(Kind::AuditExtent, EXTENT.as_bytes(), &payload);
     let mut metadata = tx.open_table(METADATA).context(FILE, "write")?;
     metadata.insert(EXTENT, &wrapped[..]).context(FILE, "write")?;
@@ -314,7 +314,7 @@ mod tests {
             gaps: vec![(2, 5)],
         };
         assert_eq!(
-            postcard::to_stdvec(&extent).expect("it is plain data"),
+            postcard::to_vec(&extent).expect("it is plain data"),
             [172, 2, 1, 2, 5]
         );
     }

@@ -34,7 +34,7 @@ impl Segment {
     /// must never change.
     pub fn to_bytes(&self) -> Vec<u8> {
         let wrapped: Vec<_> = self.0.iter().map(|stored| (stored.first(), stored.wrap())).collect();
-        postcard::to_stdvec(&wrapped).expect("numbers and bytes are plain data, which postcard takes")
+        postcard::to_vec(&wrapped).expect("numbers and bytes are plain data, which postcard takes")
     }
 
     /// Decodes a segment and verifies every checksum.
@@ -44,7 +44,7 @@ impl Segment {
     /// [`Error::Corrupt`] if the segment is damaged.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, Error> {
         let wrapped: Vec<(u64, &[u8])> =
-            postcard::from_bytes(bytes).map_err(|error| Error::corrupt(NAME, error.to_string()))?;
+            licensing::encoding::decode(bytes).map_err(|error| Error::corrupt(NAME, error.to_string()))?;
         let open = |(index, wrapped): (u64, &[u8])| {
             // Reject absurd indexes. No audit log is that long, and calculating the end of such a record could
             // overflow.

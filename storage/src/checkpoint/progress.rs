@@ -26,13 +26,13 @@ pub(super) fn stored_in<T: DeserializeOwned>(
     };
     let part = "the progress of a deletion";
     let payload = codec::open(Kind::Dropping, name.as_bytes(), wrapped.value());
-    postcard::from_bytes(payload.map_err(|broken| broken.of(FILE, part))?)
+    licensing::encoding::decode(payload.map_err(|broken| broken.of(FILE, part))?)
         .map(Some)
         .map_err(|error| Error::corrupt(FILE, format!("{part}: {error}")))
 }
 
 pub(super) fn store<T: Serialize>(tx: &WriteTransaction, name: &str, progress: &T) -> Result<(), Error> {
-    let payload = postcard::to_stdvec(progress).expect("progress is plain data, which postcard takes");
+    let payload = postcard::to_vec(progress).expect("progress is plain data, which postcard takes");
     let wrapped = codec::wrap(Kind::Dropping, name.as_bytes(), &payload);
     let mut metadata = tx.open_table(METADATA).context(FILE, "write")?;
     metadata.insert(name, &wrapped[..]).context(FILE, "write")?;

@@ -35,7 +35,7 @@ pub(crate) struct CheckpointPosition {
 
 pub(super) fn wrap_position(position: &CheckpointPosition) -> Vec<u8> {
     let payload =
-        postcard::to_stdvec(position).expect("the position is plain data of known lengths, which postcard takes");
+        postcard::to_vec(position).expect("the position is plain data of known lengths, which postcard takes");
     codec::wrap(Kind::Checkpoint, POSITION_KEY.as_bytes(), &payload)
 }
 
@@ -56,7 +56,7 @@ impl View {
         };
         let payload = codec::open(Kind::Checkpoint, POSITION_KEY.as_bytes(), wrapped.value())
             .map_err(|broken| broken.of(FILE, "the checkpoint's position"))?;
-        postcard::from_bytes(payload)
+        licensing::encoding::decode(payload)
             .map(Some)
             .map_err(|error| Error::corrupt(FILE, format!("the checkpoint's position: {error}")))
     }

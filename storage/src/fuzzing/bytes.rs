@@ -39,5 +39,5 @@ impl File for Bytes {
 /// Decodes a value with postcard, and encodes it again.
 pub(crate) fn again<T: Serialize + DeserializeOwned>(payload: &[u8]) -> Option<Vec<u8>> {
     let value: T = postcard::from_bytes(payload).ok()?;
-    Some(postcard::to_stdvec(&value).expect("what postcard has read it can write"))
+    Some(postcard::to_vec(&value).expect("what postcard has read it can write"))
 }

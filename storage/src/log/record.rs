@@ -49,11 +49,12 @@ impl Record {
     }
 
     pub(super) fn encode(&self) -> Vec<u8> {
-        postcard::to_stdvec(self).expect("integers and bytes can be encoded")
+        postcard::to_vec(self).expect("integers and bytes can be encoded")
     }
 
     pub(super) fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        postcard::from_bytes(bytes).map_err(|why| Error::corrupt(FILE, format!("a record cannot be decoded: {why}")))
+        licensing::encoding::decode(bytes)
+            .map_err(|why| Error::corrupt(FILE, format!("a record cannot be decoded: {why}")))
     }
 }
 

@@ -58,7 +58,7 @@ impl Frame {
     pub(super) fn wrap(&self, number: u64) -> Vec<u8> {
         let (kind, payload) = match self {
             Self::Header(header) => {
-                let payload = postcard::to_stdvec(header);
+                let payload = postcard::to_vec(header);
                 (
                     Kind::SnapshotHeader,
                     payload.expect("the header is plain data, which postcard takes"),

@@ -67,7 +67,7 @@ pub fn mend(stream: &[u8]) -> Vec<u8> {
             Ok(mut header) if number == 0 => {
                 header.counts.clone_from(&counts);
                 header.position.digest = digest.unwrap_or(header.position.digest);
-                postcard::to_stdvec(&header).expect("the header is plain data, which postcard takes")
+                postcard::to_vec(&header).expect("the header is plain data, which postcard takes")
             }
             _ => payload,
         };

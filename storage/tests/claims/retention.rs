@@ -490,7 +490,7 @@ fn a_consistency_proof_exists_for_every_tree_size_whose_last_record_is_kept() {
                 assert!(is_consistent((tree.size(), tree.root()), newest, &proof));
                 assert_eq!(state.audit_hash(0..tree.size()).await.unwrap(), Some(tree.root()));
             } else {
-                assert!(state.audit(record.index..tree.size(), 1).await.unwrap().is_empty());
+                assert_eq!(state.audit(record.index..tree.size(), 1).await.unwrap(), []);
                 unprovable += 1;
             }
         }

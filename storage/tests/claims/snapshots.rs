@@ -161,7 +161,7 @@ fn an_installation_keeps_this_nodes_audit_records() {
         let before = business.history.audit.clone();
         business.work_and_save(50, &node.state).await;
         behind.follow(&node).await;
-        assert!(!before.is_empty());
+        assert_ne!(before, []);
         assert_eq!(history_of(&behind.state).await.audit, before);
         // The node's audit log continues after the gap of the records that it missed.
         let missed = business.history.audit.len();

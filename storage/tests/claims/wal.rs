@@ -87,7 +87,7 @@ fn entries_of_every_size_near_that_of_the_wal_are_kept() {
             let large = vec![(0, vec![7; len])];
             log.append(large.clone(), Box::new(Result::unwrap));
             log.flush().await.unwrap();
-            assert!(all_entries(disk.power_loss(PowerLoss::Nothing)).await.unwrap() == large);
+            assert_eq!(all_entries(disk.power_loss(PowerLoss::Nothing)).await.unwrap(), large);
         }
     });
 }

@@ -54,7 +54,7 @@ async fn temporary_unit_additions_add_up_and_expire_without_ending_a_session() {
     let later = add(2, 9).await["units"][1]["additions"][1]["id"].clone();
     let session = pool.run("a", 14).await;
 
-    leap(&pool.server, &pool.clock, Duration::from_secs(2 * 3_600)).await;
+    leap(&pool.server, &pool.clock, Duration::from_hours(2)).await;
     assert_eq!(pool.level().await, [10, 14, 0, 0, 0]);
     let ended = pool.server.post(&pool.path("end-addition"), json!({"id": later})).await;
     assert_eq!(ended.expect(200)["units"][1]["amount"], 8);

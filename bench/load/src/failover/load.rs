@@ -21,7 +21,7 @@ use crate::span::Span;
 use crate::{Mix, run_name};
 
 /// The maximum duration of a failover measurement.
-const LASTS: Duration = Duration::from_secs(2 * 3_600);
+const LASTS: Duration = Duration::from_hours(2);
 
 /// How long the clients may take to stop.
 const STOP_WITHIN: Duration = Duration::from_secs(60);

@@ -305,7 +305,7 @@ fn full() -> Vec<Entry> {
 }
 
 fn bytes_of(entries: &[Entry]) -> Vec<u8> {
-    let encode = |entry: &Entry| postcard::to_stdvec(entry).expect("an entry is written");
+    let encode = |entry: &Entry| postcard::to_vec(entry).expect("an entry is written");
     entries.iter().flat_map(encode).collect()
 }
 

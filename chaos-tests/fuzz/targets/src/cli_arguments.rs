@@ -16,6 +16,6 @@ pub fn check(bytes: &[u8]) {
     };
     match usher_cli::cli::understood(arguments()) {
         Ok(_) => assert!(usher_cli::cli::understood(arguments()).is_ok()),
-        Err(told) => assert!(!told.trim().is_empty()),
+        Err(told) => assert_ne!(told.trim(), ""),
     }
 }

@@ -39,7 +39,7 @@ pub fn check(bytes: &[u8]) {
     };
     match sources.resolve() {
         Ok(resolved) => stays(&resolved),
-        Err(errors) => assert!(!errors.to_string().trim().is_empty()),
+        Err(errors) => assert_ne!(errors.to_string().trim(), ""),
     }
 }
 

@@ -79,6 +79,6 @@ impl Ledger {
 
     fn lapsed(&self, license: LicenseId) -> Lapsed {
         let lapsed = self.catalogue.settings.of_license(license).lapsed;
-        lapsed.map(Arc::unwrap_or_clone).unwrap_or_default()
+        lapsed.map_or_default(Arc::unwrap_or_clone)
     }
 }

@@ -122,10 +122,7 @@ impl Ledger {
 impl Ledger {
     /// A license's end of updates, late period and term. At a site, the end of updates comes from the grant.
     pub fn dates(&self, license: LicenseId) -> Dates {
-        self.catalogue
-            .terms(license)
-            .map(|terms| terms.dates)
-            .unwrap_or_default()
+        self.catalogue.terms(license).map_or_default(|terms| terms.dates)
     }
 
     /// Whether and when a license was first used; `None` if it does not record that.

@@ -14,7 +14,7 @@ impl Ledger {
 
     /// The start of the retained history.
     pub fn kept_from(&self) -> KeptFrom {
-        self.retention.get(()).map(|row| row.kept_from).unwrap_or_default()
+        self.retention.get(()).map_or_default(|row| row.kept_from)
     }
 
     /// The number of audit leaves.

@@ -54,7 +54,9 @@ impl Ledger {
             not_counted: used.not_counted,
             held: account.held.min(AMOUNT_MAX),
             left: allowance.map(|_| left),
-            overage_left: Some(overage_left).filter(|_| meter.is_none_or(|meter| meter.overage < AMOUNT_MAX)),
+            overage_left: meter
+                .is_none_or(|meter| meter.overage < AMOUNT_MAX)
+                .then_some(overage_left),
         }
     }
 

@@ -231,8 +231,9 @@ impl AuditLeaf {
     /// The canonical bytes.
     pub fn encode(&self) -> Vec<u8> {
         // 128 bytes are enough for the record of an acquire. An empty buffer would have to grow four times.
-        postcard::to_extend(self, Vec::with_capacity(128))
-            .expect("a leaf is plain data of known lengths, which postcard takes")
+        let mut bytes = Vec::with_capacity(128);
+        postcard::to_extend(self, &mut bytes).expect("a leaf is plain data of known lengths, which postcard takes");
+        bytes
     }
 
     /// Decodes canonical bytes.
@@ -240,7 +241,7 @@ impl AuditLeaf {
         match postcard::take_from_bytes(bytes) {
             Ok((leaf, [])) => Ok(leaf),
             Ok((_, rest)) => Err(LeafError::TrailingBytes { extra: rest.len() }),
-            Err(source) => Err(LeafError::Malformed { source }),
+            Err(error) => Err(LeafError::Malformed { source: error.into() }),
         }
     }
 }
@@ -259,6 +260,6 @@ pub enum LeafError {
     Malformed {
         /// The decoding error.
         #[source]
-        source: postcard::Error,
+        source: crate::encoding::DecodeError,
     },
 }

@@ -1,6 +1,6 @@
 //! Errors in stored rows.
 
-use crate::encoding::ROW_VERSION;
+use crate::encoding::{DecodeError, ROW_VERSION};
 use crate::row::Table;
 
 /// Bytes that cannot be decoded as a row. They are damaged, or a newer release wrote them. This release can repair
@@ -33,6 +33,6 @@ pub enum RowError {
         table: Table,
         /// The decoding error.
         #[source]
-        source: postcard::Error,
+        source: DecodeError,
     },
 }

@@ -163,6 +163,9 @@ fn decode<T: DeserializeOwned>(table: Table, bytes: &[u8]) -> Result<T, RowError
             table,
             extra: rest.len(),
         }),
-        Err(source) => Err(RowError::Malformed { table, source }),
+        Err(error) => Err(RowError::Malformed {
+            table,
+            source: error.into(),
+        }),
     }
 }

@@ -151,9 +151,7 @@ pub(crate) fn ruling<'a>(
 ) -> Ruling<'a> {
     let uses = |counter: &Counter| charges.iter().any(|charge| charge.counter.name() == counter.name());
     let certain = ledger.supports(Feature::RuleSettings).then_some(REMOVED_USERS);
-    rules
-        .map(|rules| rules.ruling(facts, ledger.combines_rules(license), certain, uses))
-        .unwrap_or_default()
+    rules.map_or_default(|rules| rules.ruling(facts, ledger.combines_rules(license), certain, uses))
 }
 
 /// Builds a request's demand by applying the rules that it matches. If several rules set a priority, the highest wins.

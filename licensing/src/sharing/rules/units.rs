@@ -185,7 +185,7 @@ impl Ledger {
     /// The units that a license has beside those of its plan.
     pub fn own_units(&self, license: LicenseId) -> Units {
         let own = self.catalogue.settings.of_license(license).own_units;
-        own.map(Arc::unwrap_or_clone).unwrap_or_default()
+        own.map_or_default(Arc::unwrap_or_clone)
     }
 
     /// A license's own amounts, and its additions that have not ended.

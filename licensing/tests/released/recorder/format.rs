@@ -70,7 +70,7 @@ pub(crate) fn refusals(outcome: &Outcome) -> Vec<Rejection> {
 }
 
 fn hash<T: Serialize>(value: &T) -> Hash {
-    let bytes = postcard::to_stdvec(value).expect("the ledger's types are plain data, which postcard takes");
+    let bytes = postcard::to_vec(value).expect("the ledger's types are plain data, which postcard takes");
     shorten(&Sha256::digest(bytes).into())
 }
 

@@ -54,7 +54,7 @@ impl Recording {
 
     pub(crate) fn apply(&mut self, entry: &Entry) -> Vec<Applied> {
         let (results, answers, _) = Results::of(&mut self.ledger, entry);
-        let entry = postcard::to_stdvec(entry).expect("entries are plain data, which postcard takes");
+        let entry = postcard::to_vec(entry).expect("entries are plain data, which postcard takes");
         self.steps.push(Step { entry, results });
         answers
     }

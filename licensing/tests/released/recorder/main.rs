@@ -52,7 +52,7 @@ fn main() {
     logs.extend(chance::record());
     logs.push(cluster::record_upgrade());
     summary::print(&logs);
-    let bytes = postcard::to_stdvec(&logs).expect("a record is plain data, which postcard takes");
+    let bytes = postcard::to_vec(&logs).expect("a record is plain data, which postcard takes");
     std::fs::write(&path, &bytes).expect("the record can be written");
     println!("{} bytes", bytes.len());
 }

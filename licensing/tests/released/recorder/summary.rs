@@ -49,7 +49,7 @@ pub(crate) fn print(logs: &[Log]) {
 
 /// An enum's first byte is its variant's number.
 fn variant<T: Serialize>(value: &T) -> u8 {
-    postcard::to_stdvec(value).expect("it is plain data, which postcard takes")[0]
+    postcard::to_vec(value).expect("it is plain data, which postcard takes")[0]
 }
 
 fn check_all<T: DeserializeOwned>(what: &str, seen: &BTreeSet<u8>) {

@@ -211,7 +211,7 @@ pub(super) fn with_kind(command: Command, words: &Words) -> Command {
 pub(super) fn with_dates(command: Command, words: &Words) -> Command {
     let dates = Dates {
         updates_until: None,
-        late: words.value("late").map(span).unwrap_or_default(),
+        late: words.value("late").map_or_default(span),
         term: words.value("term").map(|length| Term {
             length: span(length),
             started_at: None,

@@ -439,7 +439,7 @@ impl World {
             "found" => (Actor::System, found(words)),
             "step-clock" => {
                 let from = self.ledger.at();
-                self.now = self.now.after(words.maybe_plain(1).map(span).unwrap_or_default());
+                self.now = self.now.after(words.maybe_plain(1).map_or_default(span));
                 (Actor::System, Command::StepClock { from, to: self.now })
             }
             "clock-lags" => (

@@ -115,7 +115,7 @@ impl World {
     pub(super) fn set_rules(&self, words: &Words) -> Command {
         let license = self.latest();
         let row = self.ledger.rules(license);
-        let mut rules = row.map(|row| (*row.rules).clone()).unwrap_or_default();
+        let mut rules = row.map_or_default(|row| (*row.rules).clone());
         match words.command() {
             "patience" => rules.patience = span(words.plain(1)),
             _ => rules.rules.push(rule(words)),

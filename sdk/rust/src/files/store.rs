@@ -304,7 +304,7 @@ impl Store {
                     let allowance = &record.token.allowance;
                     self.token.replace(allowance.signed.token.clone());
                     let is_refused = allowance.starts_offline() && stored.with_extension(REFUSED).exists();
-                    return Some(record).filter(|_| !is_refused);
+                    return (!is_refused).then_some(record);
                 }
                 Err(error) if error.kind() == io::ErrorKind::NotFound || is_emptied(path) => {}
                 // An expired certificate is no reason to warn: a token never outlasts its certificate, so the token has

@@ -108,7 +108,7 @@ impl Late {
             return dial.run();
         };
         receiver.recv_timeout(dial.timeout + MARGIN).unwrap_or_else(|why| {
-            self.0 = Some(receiver).filter(|_| why == RecvTimeoutError::Timeout);
+            self.0 = (why == RecvTimeoutError::Timeout).then_some(receiver);
             Err(Failure::Io(ErrorKind::TimedOut.into()))
         })
     }

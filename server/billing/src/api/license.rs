@@ -134,7 +134,7 @@ impl LicenseBilling {
                     .collect(),
                 can_add_seats: owned.as_ref().is_some_and(Extensible::can_add_seats),
                 renewal: owned.as_ref().and_then(Extensible::renewal),
-                upgrades: owned.as_ref().map(Extensible::upgrades).unwrap_or_default(),
+                upgrades: owned.as_ref().map_or_default(Extensible::upgrades),
                 top_ups: top_ups::for_sale(ledger, license),
                 payment_url: None,
                 subscription: record.map(|record| Subscription::of(ledger, record)),

@@ -96,7 +96,7 @@ impl Purchase {
         };
         let order = session.metadata.as_ref().and_then(Order::of);
         Self {
-            buys: order.map(|order| order.buys).unwrap_or_default(),
+            buys: order.map_or_default(|order| order.buys),
             checkout_url: session.url,
             ..Self::new(status, Some(session.id))
         }

@@ -132,6 +132,6 @@ fn renewal_text(ledger: &Ledger, until: At) -> Option<String> {
     let zone = time_zone::of(ledger);
     let local = Timestamp::from_millisecond(at.ms().try_into().ok()?)
         .ok()?
-        .to_zoned(zone.clone());
+        .to_zoned_datetime(zone.clone());
     Some(format!("{}, {}", date_text(at, &zone), local.strftime("%H:%M %Z")))
 }

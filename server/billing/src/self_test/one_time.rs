@@ -19,7 +19,7 @@ pub(super) async fn run(sandbox: &mut Sandbox, report: &mut Report) -> Result<()
         .with("expand[]", "latest_charge");
     let intent: PaymentIntent = sandbox.post("payment_intents", payment).await?;
     report.expect("a card pays at once", "succeeded", &intent.status);
-    let charge = intent.latest_charge.map(|charge| charge.id).unwrap_or_default();
+    let charge = intent.latest_charge.map_or_default(|charge| charge.id);
     for (amount, assumption, returned) in [
         (Some(100), "a partial refund is found", 100),
         (None, "a full refund is found", SEAT_AMOUNT),

@@ -149,7 +149,7 @@ pub(super) async fn refund(sandbox: &mut Sandbox, report: &mut Report) -> Done {
         .list("charges", Form::of("customer", &sandbox.payer))
         .await?;
     let last = charges.into_iter().find(|charge| charge.status == "succeeded");
-    let charge = last.map(|charge| charge.id).unwrap_or_default();
+    let charge = last.map_or_default(|charge| charge.id);
     let refund = sandbox
         .create("refunds", Form::of("charge", &charge).with("amount", 100))
         .await?;

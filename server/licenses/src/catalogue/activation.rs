@@ -57,9 +57,7 @@ impl Activation {
         let stored = api
             .cluster()
             .ledger(|ledger| documents::get::<Self>(ledger, Self::id(product)));
-        let (before, revision) = stored
-            .map(|stored| (stored.value, Some(stored.revision)))
-            .unwrap_or_default();
+        let (before, revision) = stored.map_or_default(|stored| (stored.value, Some(stored.revision)));
         let mut after = before.clone();
         download_url.store(&mut after.download_url);
         match text {

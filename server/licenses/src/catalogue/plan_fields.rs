@@ -354,7 +354,7 @@ pub struct ShownSettings {
 impl ShownSettings {
     pub fn of(settings: &PlanSettings) -> Self {
         Self {
-            units: settings.units.as_ref().map(PlanUnits::of).unwrap_or_default(),
+            units: settings.units.as_ref().map_or_default(PlanUnits::of),
             seat: settings.activation.map_or(SeatKind::Floating, |_| SeatKind::Activation),
             activation: settings.activation.as_ref().map(ActivationSettings::of),
             seats: SeatSettings::of(settings),

@@ -102,8 +102,7 @@ impl Plan {
             product: Id(plan.product),
             product_code: ledger
                 .product(plan.product)
-                .map(|product| product.code.to_string())
-                .unwrap_or_default(),
+                .map_or_default(|product| product.code.to_string()),
             code: plan.code.to_string(),
             name: plan.name.to_string(),
             terms: Terms::of(&plan.terms),

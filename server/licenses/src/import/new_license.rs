@@ -94,11 +94,7 @@ impl NewLicenses {
             seats: terms.seats.clone().apply(None),
             starts_at,
             expires_at,
-            entitlements: terms
-                .entitlements
-                .as_ref()
-                .map(|own| (*own.0).clone())
-                .unwrap_or_default(),
+            entitlements: terms.entitlements.as_ref().map_or_default(|own| (*own.0).clone()),
         };
         let dates = Dates {
             updates_until: terms.updates_until.and_then(When::at),

@@ -112,7 +112,7 @@ impl Plans {
             [one] => Ok(one),
             [] => {
                 let (plan, product) = (pasted::excerpt(plan), product.map(pasted::excerpt));
-                let of = product.map(|product| format!(" of {product}")).unwrap_or_default();
+                let of = product.map_or_default(|product| format!(" of {product}"));
                 Err(format!(
                     "there is no plan {plan}{of}; correct the name, or create the plan first"
                 ))

@@ -120,7 +120,7 @@ impl<'a> Reader<'a> {
 
     fn seats(&self, row: Row<'_>) -> Edit<u32> {
         let field = seats_field(row);
-        let heading = row.sheet.heading(field).map(letters).unwrap_or_default();
+        let heading = row.sheet.heading(field).map_or_default(letters);
         let is_limit = ["limit", "max", "quota"].iter().any(|word| heading.contains(word));
         let shop = row.sheet.columns.shop;
         if is_limit && row.get(field).is_none() {
@@ -171,7 +171,7 @@ impl<'a> Reader<'a> {
         if row.get(Field::Term).is_none_or(is_blank) {
             return;
         }
-        let heading = row.sheet.heading(Field::Term).map(letters).unwrap_or_default();
+        let heading = row.sheet.heading(Field::Term).map_or_default(letters);
         // A database writes zeros where an end is not set. The plug-ins with `valid_for` then let the key work forever.
         let is_unset =
             heading != "validfor" && row.get(Field::Ends).is_some_and(|end| end.len() > 4 && is_nothing(end));

@@ -193,9 +193,7 @@ fn plan<'a>(
         }
         Err(problem) => problem,
     };
-    let sold = product
-        .map(|product| context.plans.sold_as(product))
-        .unwrap_or_default();
+    let sold = product.map_or_default(|product| context.plans.sold_as(product));
     let fits = |plan: &&Plan| sold.is_empty() || sold.iter().any(|sold| sold.id == plan.id);
     match (implied.filter(fits), context.default_plan.filter(fits)) {
         (Some(plan), _) if name.is_none() || context.default_plan.is_some() => return Some(plan),
@@ -218,9 +216,7 @@ fn plan<'a>(
 }
 
 fn named_plan<'a>(context: &Context<'a>, product: Option<&str>, name: Option<&str>) -> Result<&'a Plan, String> {
-    let sold = product
-        .map(|product| context.plans.sold_as(product))
-        .unwrap_or_default();
+    let sold = product.map_or_default(|product| context.plans.sold_as(product));
     let Some(name) = name else {
         let product = pasted::excerpt(product.unwrap_or_default());
         return match sold[..] {

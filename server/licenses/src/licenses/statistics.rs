@@ -95,9 +95,7 @@ impl LicenseStatistics {
         if self.is_trial || self.units.iter().any(is_in_use) || ledger.has_additions(license) {
             return Self::unindexed();
         }
-        SortKey::of(&Sha256::digest(
-            postcard::to_stdvec(self).expect("figures are plain data"),
-        ))
+        SortKey::of(&Sha256::digest(postcard::to_vec(self).expect("figures are plain data")))
     }
 
     pub(super) fn unindexed() -> SortKey {

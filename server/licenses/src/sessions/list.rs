@@ -130,7 +130,7 @@ impl<'a> SessionFilter<'a> {
         search: Option<&'a Search>,
     ) -> Self {
         let own = caller.customer();
-        let search = search.map(|text| &**text).unwrap_or_default();
+        let search = search.map_or_default(|text| &**text);
         let is_named = license.is_some() || customer.is_some() || product.is_some();
         Self {
             own,

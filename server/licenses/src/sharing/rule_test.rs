@@ -100,7 +100,7 @@ pub(super) async fn test_rules(
     Ok(Answer(RuleTestResult {
         allowed: demand.is_some(),
         priority: demand.map_or(0, |demand| demand.priority),
-        units: CountsBody(demand.map(licensing::sharing::Demand::units).unwrap_or_default()),
+        units: CountsBody(demand.map_or_default(licensing::sharing::Demand::units)),
         met: met.collect(),
         problem: outcome
             .verdict

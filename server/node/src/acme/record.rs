@@ -115,11 +115,7 @@ impl Record {
     /// start. In that case the nodes have different settings, and otherwise every change of leader would replace it.
     pub(super) fn wanted_at(&self, directory: &str, started_at: At) -> At {
         let counts = |it: &&Issued| it.directory == directory || it.received_at > started_at;
-        self.issued
-            .as_ref()
-            .filter(counts)
-            .map(|it| it.renew_at)
-            .unwrap_or_default()
+        self.issued.as_ref().filter(counts).map_or_default(|it| it.renew_at)
     }
 
     /// Like [`wanted_at`](Self::wanted_at), but not before the backoff from the last failure has ended.

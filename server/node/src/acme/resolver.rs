@@ -79,7 +79,7 @@ impl Resolver {
             return Some(shown.clone());
         }
         let Record { issued, order, .. } = Stored::decode(&row)?.value;
-        let expires_at = issued.as_ref().map(|it| it.expires_at).unwrap_or_default();
+        let expires_at = issued.as_ref().map_or_default(|it| it.expires_at);
         let issued = issued.and_then(|it| pair(&it.chain, &it.key.decrypt(self.lookup.as_ref()?)?));
         let challenge = order.and_then(|it| challenge_pair(name, &it.challenge?));
         let [issued, challenge] = [issued, challenge].map(|pair| pair.map(Arc::new));

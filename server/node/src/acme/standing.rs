@@ -52,7 +52,7 @@ impl PublicCertificates {
     fn standing(&self, name: &str) -> Standing {
         let (cluster, directory, now) = (&self.0.cluster, &self.0.settings.directory, self.now());
         let record = cluster.ledger(|ledger| Record::read(ledger, name));
-        let record = record.map(|stored| stored.value).unwrap_or_default();
+        let record = record.map_or_default(|stored| stored.value);
         let order_at = record.order_at(directory, self.0.started_at, now);
         let is_busy = || {
             cluster

@@ -77,12 +77,12 @@ impl Secrets {
             chain: self.chain.clone(),
             roots: self.roots.to_json(),
         };
-        Zeroizing::new(postcard::to_stdvec(&wire).expect("plain bytes and texts can be written"))
+        Zeroizing::new(postcard::to_vec(&wire).expect("plain bytes and texts can be written"))
     }
 
     /// Decodes the result of [`to_bytes`](Self::to_bytes).
     pub fn from_bytes(bytes: &[u8]) -> Result<Self> {
-        let wire: SecretsOnTheWire = postcard::from_bytes(bytes)
+        let wire: SecretsOnTheWire = licensing::encoding::decode(bytes)
             .context("the cluster's secrets cannot be read; do both nodes run the same version?")?;
         Ok(Self {
             lookup: LookupKey::from_bytes(wire.lookup),

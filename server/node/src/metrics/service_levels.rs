@@ -159,7 +159,7 @@ impl ServiceLevels {
 
     pub fn last_hour(&self) -> LastHour {
         let minutes = self.minutes.lock().unwrap_or_else(PoisonError::into_inner);
-        let before = minutes.front().map(|minute| minute.before).unwrap_or_default();
+        let before = minutes.front().map_or_default(|minute| minute.before);
         let [acquires, heartbeats, releases] = self.since(before);
         let silence_max = minutes.iter().map(|minute| minute.silence_max).max();
         LastHour {

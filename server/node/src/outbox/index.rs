@@ -134,7 +134,7 @@ mod tests {
                 .collect()
         };
         assert_eq!(index.pending(), 3);
-        assert!(due(0, |_| 3).is_empty());
+        assert_eq!(due(0, |_| 3), [0_u8; 0]);
         assert_eq!(due(10, |_| 3), [2, 3, 10, 1, 5]);
         assert_eq!(due(0, |_| 1), [10, 20]);
     }

@@ -151,7 +151,7 @@ fn renewal(ledger: &Ledger, balance: &Balance, awaits_renewal: bool) -> String {
         _ => return "Nothing is added automatically.".to_owned(),
     };
     let zone = time_zone::of(ledger);
-    let time = jiff::Timestamp::from(Timestamp(until)).to_zoned(zone.clone());
+    let time = jiff::Timestamp::from(Timestamp(until)).to_zoned_datetime(zone.clone());
     let (date, time) = (date_text(until, &zone), time.strftime("%H:%M %Z"));
     let condition = if awaits_renewal {
         ", if the license continues"

@@ -36,7 +36,7 @@ impl Refusal {
     pub(super) fn of(error: &Error) -> Option<Self> {
         Some(Self {
             code: error.status()?.into(),
-            text: error.source().map(ToString::to_string).unwrap_or_default(),
+            text: error.source().map_or_default(ToString::to_string),
         })
     }
 

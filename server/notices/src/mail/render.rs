@@ -150,11 +150,8 @@ impl Letter {
             ("colour", escaped(colour)),
             ("ink", ink_on(colour).to_owned()),
             ("body", lines(&self.body())),
-            ("key", self.key.as_deref().map(boxed).unwrap_or_default()),
-            (
-                "activation",
-                self.first_steps.as_ref().map(FirstSteps::html).unwrap_or_default(),
-            ),
+            ("key", self.key.as_deref().map_or_default(boxed)),
+            ("activation", self.first_steps.as_ref().map_or_default(FirstSteps::html)),
             ("link", escaped(self.link.as_deref().unwrap_or_default())),
             ("action", escaped(self.kind.definition().action)),
             ("footer", lines(&self.footer())),

@@ -79,7 +79,7 @@ impl Feed {
             return Ok(());
         };
         let stored = read::<Position>(&worker.cluster, ONLY);
-        let saved = stored.as_ref().map(|stored| stored.value).unwrap_or_default();
+        let saved = stored.as_ref().map_or_default(|stored| stored.value);
         // Times in the future are ignored. They can be left over after the cluster's clock was set back.
         let times = [self.position.ends, saved.ends, first.created_at].into_iter();
         let mut position = Position {

@@ -65,7 +65,7 @@ impl From<KeySetText> for Arc<str> {
 impl KeySetText {
     fn read(written: &Value) -> Result<Self, String> {
         let is_secret = |key: &Value| ["d", "k"].iter().any(|member| key.get(member).is_some());
-        let keys = written["keys"].as_array().map(Vec::as_slice).unwrap_or_default();
+        let keys = written["keys"].as_array().map_or_default(Vec::as_slice);
         // Unknown entries are ignored in a fetched key set. In a set that an operator enters, they are a mistake and
         // are rejected.
         if let Some(place) = keys.iter().position(|key| !key.is_object()) {

@@ -146,7 +146,7 @@ pub(crate) async fn create_login_code(
         person: *own.person.as_bytes(),
         expires_at_ms: expires_at.ms(),
     };
-    let plain = postcard::to_stdvec(&(content, resets_of(&api, &own)?)).map_err(ApiError::internal)?;
+    let plain = postcard::to_vec(&(content, resets_of(&api, &own)?)).map_err(ApiError::internal)?;
     let allow = allowed(own.person, UserTokenStep::CodeGiven, expires_at, &visitor);
     record(&api, allow).await?.map_err(ApiError::from)?;
     let code = cipher(&api).encrypt(request.value.challenge.as_bytes(), &plain, api.draw());

@@ -64,7 +64,7 @@ impl Flow {
     }
 
     pub(crate) fn encrypt(&self, lookup: &LookupKey, nonce: CipherNonce) -> String {
-        let plain = postcard::to_stdvec(self).expect("a flow is texts and numbers, which postcard takes");
+        let plain = postcard::to_vec(self).expect("a flow is texts and numbers, which postcard takes");
         URL_SAFE_NO_PAD.encode(cipher(lookup).encrypt(b"", &plain, nonce))
     }
 

@@ -38,7 +38,7 @@ impl Secret {
             return None;
         }
         let mut bytes = [0; 20];
-        for (five, chunk) in bytes.chunks_exact_mut(5).zip(text.as_bytes().chunks_exact(8)) {
+        for (five, chunk) in std::iter::zip(bytes.as_chunks_mut::<5>().0, text.as_bytes().as_chunks::<8>().0) {
             let mut window = 0_u64;
             for character in chunk {
                 let value = ALPHABET.iter().position(|known| known == character)?;
@@ -52,7 +52,7 @@ impl Secret {
     /// Encodes the secret for typing it into an authenticator app.
     pub(crate) fn reveal(&self) -> Zeroizing<String> {
         let mut text = Zeroizing::new(String::with_capacity(SECRET_CHARS));
-        for five in self.0.chunks_exact(5) {
+        for five in self.0.as_chunks::<5>().0 {
             let window = five.iter().fold(0_u64, |window, byte| (window << 8) | u64::from(*byte));
             for place in (0..8).rev() {
                 text.push(char::from(ALPHABET[((window >> (5 * place)) & 31) as usize]));

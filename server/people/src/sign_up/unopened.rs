@@ -46,9 +46,7 @@ impl Document for LinkSettings {
 
 impl LinkSettings {
     pub(super) fn of(ledger: &Ledger) -> Self {
-        documents::get(ledger, ONLY)
-            .map(|stored| stored.value)
-            .unwrap_or_default()
+        documents::get(ledger, ONLY).map_or_default(|stored| stored.value)
     }
 }
 

@@ -110,11 +110,7 @@ fn edited_fields(command: &Command) -> Map<String, Value> {
             ("renewal_url", update.renewal_url.as_ref().map(|it| text(it.as_ref()))),
         ],
         Command::UpdatePlan(update) => {
-            let mut fields = update
-                .terms
-                .as_ref()
-                .map(|terms| object(&Terms::of(terms)))
-                .unwrap_or_default();
+            let mut fields = update.terms.as_ref().map_or_default(|terms| object(&Terms::of(terms)));
             fields.extend(update.name.as_deref().map(|name| ("name".to_owned(), json!(name))));
             return fields;
         }
@@ -133,8 +129,7 @@ fn edited_fields(command: &Command) -> Map<String, Value> {
             return set
                 .activation
                 .as_ref()
-                .map(|terms| object(&ActivationSettings::of(terms)))
-                .unwrap_or_default();
+                .map_or_default(|terms| object(&ActivationSettings::of(terms)));
         }
         Command::SetLicense(set) => vec![
             ("updates_until", Some(time(set.dates.updates_until))),

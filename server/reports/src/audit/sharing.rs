@@ -79,7 +79,7 @@ pub(super) fn changed_rules(put: &PutRules) -> String {
     };
     let changes: Vec<_> = counts.into_iter().filter_map(said).collect();
     let parts = [
-        Some(changes.join(", ")).filter(|_| !changes.is_empty()),
+        (!changes.is_empty()).then_some(changes.join(", ")),
         Some(
             if put.combine {
                 "the rules combine"

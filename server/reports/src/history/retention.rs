@@ -69,7 +69,7 @@ async fn shown(api: &Api) -> Result<Resource<Retention>, ApiError> {
             sessions_from: since(row.kept_from.sessions),
             usage_from: since(row.kept_from.usage),
             oldest: oldest.map(|leaf| Timestamp(leaf.at)),
-            drops_from: Some(Timestamp(row.drops_from)).filter(|_| row.drops_from > ledger.at()),
+            drops_from: (row.drops_from > ledger.at()).then_some(Timestamp(row.drops_from)),
             version: row.version,
             at: Timestamp(ledger.at()),
         }

@@ -151,7 +151,7 @@ pub(super) async fn explain_refusal(
         let plan = ledger.plan(license.plan)?;
         let product = ledger.product(plan.product)?;
         let unit_now = rejection.and_then(|rejection| UnitNow::of(ledger, facts.license, rejection));
-        let lack = rejection.map(Lack::of).unwrap_or_default();
+        let lack = rejection.map_or_default(Lack::of);
         let state = now(ledger, facts.license, cause, unit_now.zip(lack.wanted))?;
         let has_end = facts.has_end() && cause != Cause::ComputersActivated;
         Some(Explanation {

@@ -78,14 +78,12 @@ pub(super) fn import(
 /// The periods that a site has reported under a license, in order.
 pub(super) fn of_site(ledger: &Ledger, site: &str, license: LicenseId) -> Vec<(At, At)> {
     let reported = documents::get::<Reported>(ledger, id_of(license)).filter(|it| it.value.site == site);
-    reported.map(|it| it.value.seats).unwrap_or_default()
+    reported.map_or_default(|it| it.value.seats)
 }
 
 /// Returns the other licenses whose use is included in the reports for `license`, and until when.
 pub(super) fn together(ledger: &Ledger, license: LicenseId) -> Vec<(LicenseId, At)> {
-    documents::get::<Reported>(ledger, id_of(license))
-        .map(|it| it.value.together)
-        .unwrap_or_default()
+    documents::get::<Reported>(ledger, id_of(license)).map_or_default(|it| it.value.together)
 }
 
 fn add(periods: &mut Vec<(At, At)>, Period { from, to }: Period) {

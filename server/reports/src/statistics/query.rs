@@ -174,15 +174,24 @@ macro_rules! bounded {
 
 bounded!(
     /// The maximum number of additional seats.
-    MoreSeats(u32), "MoreSeats", 1..=50, "expected a whole number from 1 to 50"
+    MoreSeats(u32),
+    "MoreSeats",
+    1..=50,
+    "expected a whole number from 1 to 50"
 );
 bounded!(
     /// How long a refused user would have kept a seat.
-    HoldSeconds(u64), "HoldSeconds", 1..=31_622_400, "expected a whole number of seconds from 1 to 31622400"
+    HoldSeconds(u64),
+    "HoldSeconds",
+    1..=31_622_400,
+    "expected a whole number of seconds from 1 to 31622400"
 );
 bounded!(
     /// How much of a unit each row adds.
-    UnitStep(u32), "UnitStep", 1..=1_000_000_000, "expected a whole number from 1 to 1000000000"
+    UnitStep(u32),
+    "UnitStep",
+    1..=1_000_000_000,
+    "expected a whole number from 1 to 1000000000"
 );
 
 impl Default for MoreSeats {

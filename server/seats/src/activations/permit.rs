@@ -95,7 +95,7 @@ pub(crate) fn permit(api: &Api, permitted: &Permitted, asked: &Asked, seq: Seq, 
             expires_at: permitted.ends_at.map(Timestamp),
             owner: api.cluster().ledger(|ledger| {
                 let license = ledger.license(permitted.license);
-                license.map(|license| Owner::of(ledger, license)).unwrap_or_default()
+                license.map_or_default(|license| Owner::of(ledger, license))
             }),
         },
         seats: (!permitted.is_trial).then_some(SeatsInUse {

@@ -50,12 +50,7 @@ impl Loan {
             email: ledger
                 .assignment(loan.license, session.holder)
                 .map(|seat| seat.email.to_string()),
-            units: CountsBody(
-                ledger
-                    .holding(no)
-                    .map(|holding| holding.demand.units())
-                    .unwrap_or_default(),
-            ),
+            units: CountsBody(ledger.holding(no).map_or_default(|holding| holding.demand.units())),
             borrowed_at: Timestamp(session.granted_at),
             borrowed_by: actor_text(loan.by),
             borrowed_by_name: actor_name(ledger, caller, loan.by),

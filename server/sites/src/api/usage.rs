@@ -177,7 +177,7 @@ pub(super) async fn import_site_usage(
     transaction.update(&known.stored).audit("import_site_usage", Some(site));
     caller.commit(&api, &body.bytes, transaction).await?;
     let mut site = known.shown(&api);
-    site.warnings = last.map(|last| totals.lower_totals(&last)).unwrap_or_default();
+    site.warnings = last.map_or_default(|last| totals.lower_totals(&last));
     site.usage = Some(totals);
     Ok(Answer(site))
 }

@@ -159,7 +159,7 @@ impl Author {
     fn record_entries(&mut self) {
         let known = self.script.entries.len() - 1;
         let new = self.business.journal[known..].iter();
-        let new = new.map(|(entry, digest)| (postcard::to_stdvec(entry).unwrap(), *digest));
+        let new = new.map(|(entry, digest)| (postcard::to_vec(entry).unwrap(), *digest));
         self.script.entries.extend(new.collect::<Vec<_>>());
     }
 

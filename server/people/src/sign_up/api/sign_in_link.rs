@@ -245,7 +245,7 @@ fn chosen(proof: Proof, account: Option<CustomerId>) -> Result<Proof, ApiError> 
     let has_choice = matches!(proof.access, Access::Opens(_)) && !proof.purchases.is_empty();
     let proof = match account {
         Some(account) => Some(proof.opening(account)).filter(|proof| proof.account == account),
-        None => Some(proof).filter(|_| !has_choice),
+        None => (!has_choice).then_some(proof),
     };
     proof.ok_or_else(|| {
         ApiError::field(

@@ -112,7 +112,7 @@ impl Table for ForecastBody {
     ];
 
     fn rows(&self) -> Vec<Vec<String>> {
-        let cell = |value: Option<f64>| value.map(text).unwrap_or_default();
+        let cell = |value: Option<f64>| value.map_or_default(text);
         vec![vec![
             self.days.to_string(),
             self.capacity.to_string(),
