@@ -137,7 +137,7 @@ pub(super) fn stored_or_found(tx: &WriteTransaction) -> Result<Extent, Error> {
     }
     let mut extent = Extent::default();
     let table = tx.open_table(TABLE).context(FILE, "read")?;
-    for row in table.range::<u64>(..).context(FILE, "read")? {
+    for row in table.range(..).context(FILE, "read")? {
         extent.add(row.context(FILE, "read")?.0.value());
     }
     Ok(extent)
@@ -313,9 +313,6 @@ mod tests {
             end: 300,
             gaps: vec![(2, 5)],
         };
-        assert_eq!(
-            postcard::to_vec(&extent).expect("it is plain data"),
-            [172, 2, 1, 2, 5]
-        );
+        assert_eq!(postcard::to_vec(&extent).expect("it is plain data"), [172, 2, 1, 2, 5]);
     }
 }

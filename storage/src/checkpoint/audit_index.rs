@@ -166,7 +166,7 @@ fn entry_behind(
     index: u64,
 ) -> Result<Option<(u64, Place)>, Error> {
     let (from, before) = (key(topic, index + 1), key(topic, u64::MAX));
-    let mut later = entries.range::<&[u8]>(&from[..]..&before[..]).context(FILE, "read")?;
+    let mut later = entries.range(&from[..]..&before[..]).context(FILE, "read")?;
     let Some(entry) = later.next() else { return Ok(None) };
     within(&entry.context(FILE, "read")?, &from, &before).map(Some)
 }
@@ -177,7 +177,7 @@ pub(super) fn prepare(tx: &WriteTransaction) -> Result<(), Error> {
     tx.open_table(ENDS).context(FILE, "write")?;
     let table = tx.open_table(TABLE).context(FILE, "read")?;
     let mut part = Vec::new();
-    for row in table.range::<u64>(..).context(FILE, "read")? {
+    for row in table.range(..).context(FILE, "read")? {
         part.extend(Stored::open(&row.context(FILE, "read")?)?.leaf());
         if part.len() == PREPARED_AT_ONCE {
             append(tx, &part)?;
@@ -308,7 +308,7 @@ impl<'t> Walk<'t> {
         };
         let (from, before) = (key(&topic, range.start), key(&topic, range.end));
         Ok(Self {
-            entries: entries.range::<&[u8]>(&from[..]..&before[..]).context(FILE, "read")?,
+            entries: entries.range(&from[..]..&before[..]).context(FILE, "read")?,
             from,
             before,
             order,
@@ -344,12 +344,12 @@ impl<'t> Walk<'t> {
 /// entry, or against the topic's last number.
 fn places_before(entries: &Bytes, ends: &Bytes, topic: &TopicKey, index: u64) -> Result<u64, Error> {
     let (first, at, last) = (key(topic, 0), key(topic, index), key(topic, u64::MAX));
-    let mut earlier = entries.range::<&[u8]>(&first[..]..&at[..]).context(FILE, "read")?;
+    let mut earlier = entries.range(&first[..]..&at[..]).context(FILE, "read")?;
     let before = match earlier.next_back() {
         Some(entry) => within(&entry.context(FILE, "read")?, &first, &at)?.1.place,
         None => 0,
     };
-    let mut later = entries.range::<&[u8]>(&at[..]..&last[..]).context(FILE, "read")?;
+    let mut later = entries.range(&at[..]..&last[..]).context(FILE, "read")?;
     let behind = match later.next() {
         Some(entry) => within(&entry.context(FILE, "read")?, &at, &last)?.1.before,
         None => ends

@@ -55,7 +55,7 @@ pub(super) fn record_live(tx: &WriteTransaction) -> Result<(), Error> {
         .open_table(Section::Ledger(Table::Sessions).table())
         .context(FILE, "read")?;
     let mut live = Vec::new();
-    for row in rows.range::<&[u8]>(..).context(FILE, "read")? {
+    for row in rows.range(..).context(FILE, "read")? {
         let (key, _) = row.context(FILE, "read")?;
         match RowKey::from_bytes(Table::Sessions, key.value()) {
             Ok(RowKey::Session(no)) => live.push(no),

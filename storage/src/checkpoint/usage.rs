@@ -83,7 +83,7 @@ impl<'tx> Index<'tx> {
 pub(super) fn prepare(tx: &WriteTransaction) -> Result<(), Error> {
     let hours = tx.open_table(Section::ClosedUsage.table()).context(FILE, "read")?;
     let mut index = Index::open(tx)?;
-    for row in hours.range::<&[u8]>(..).context(FILE, "read")? {
+    for row in hours.range(..).context(FILE, "read")? {
         index.record(row.context(FILE, "read")?.0.value())?;
     }
     index.finish()
@@ -112,7 +112,7 @@ fn key_behind(
     behind: &[u8],
 ) -> Result<Option<Vec<u8>>, Error> {
     let rest = (Bound::Excluded(behind), Bound::Unbounded);
-    let mut rows = table.range::<&[u8]>(rest).context(FILE, "read")?;
+    let mut rows = table.range(rest).context(FILE, "read")?;
     let key = |(key, _): (redb::AccessGuard<'_, &[u8]>, _)| key.value().to_vec();
     rows.next().transpose().context(FILE, "read").map(|row| row.map(key))
 }
@@ -165,7 +165,7 @@ impl View {
         let key = |hour| RowKey::UsageHour(license, hour).to_bytes();
         let (from, to) = (key(hours.start), key(hours.end));
         let table = self.tx.open_table(Section::ClosedUsage.table()).context(FILE, "read")?;
-        let rows = table.range::<&[u8]>(&from[..]..&to[..]).context(FILE, "read")?;
+        let rows = table.range(&from[..]..&to[..]).context(FILE, "read")?;
         let mut found = Vec::new();
         for row in rows.take(limit) {
             let (key, wrapped) = row.context(FILE, "read")?;
@@ -192,7 +192,7 @@ impl View {
         let key = |hour: u32| chunk_key(license, hour / CHUNK_HOURS).to_bytes();
         let (from, to) = (key(hours.start.get()), key(hours.end.get() - 1));
         let mut recorded = Vec::new();
-        for row in table.range::<&[u8]>(&from[..]..=&to[..]).context(FILE, "read")? {
+        for row in table.range(&from[..]..=&to[..]).context(FILE, "read")? {
             let (key, wrapped) = row.context(FILE, "read")?;
             let (bits, (_, chunk)) = (bits(key.value(), wrapped.value())?, parse(key.value())?);
             let set = (0..CHUNK_HOURS).filter(|bit| bits[*bit as usize / 8] & (1 << (bit % 8)) != 0);

@@ -5,7 +5,7 @@ use std::ops::Bound;
 use licensing::audit::ClockCorrections;
 use licensing::meta::Meta;
 use licensing::row::{Row, Table};
-use redb::{ReadOnlyTable, ReadTransaction, ReadableTableMetadata, TableDefinition, TableError};
+use redb::{ReadOnlyTable, ReadTransaction, ReadableTable, ReadableTableMetadata, TableDefinition, TableError};
 use serde::{Deserialize, Serialize};
 
 use super::section::Section;
@@ -75,7 +75,7 @@ impl View {
             return Ok(rows);
         };
         let from = after.map_or(Bound::Unbounded, Bound::Excluded);
-        for row in table.range::<&[u8]>((from, Bound::Unbounded)).context(FILE, "read")? {
+        for row in table.range((from, Bound::Unbounded)).context(FILE, "read")? {
             let (key, wrapped) = row.context(FILE, "read")?;
             section.open(FILE, key.value(), wrapped.value())?;
             bytes += key.value().len() + wrapped.value().len();
@@ -116,7 +116,7 @@ impl View {
         let mut rows = Vec::new();
         for section in Section::all().filter(|section| matches!(section, Section::Ledger(_))) {
             let Some(table) = self.section(section)? else { continue };
-            let range = table.range::<&[u8]>(..).context(FILE, "read")?;
+            let range = table.range_owned(..).context(FILE, "read")?;
             rows.push(range.map(move |row| {
                 let (key, wrapped) = row.context(FILE, "read")?;
                 section.read(FILE, key.value(), wrapped.value())

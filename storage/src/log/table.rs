@@ -217,9 +217,7 @@ fn apply(change: &Change, entries: &mut Entries<'_>, tx: &WriteTransaction) -> R
         Change::Committed(committed) => set(&mut metadata()?, COMMITTED, committed),
         Change::Truncate(after) => {
             let first = after.map_or(0, |index| index + 1);
-            entries
-                .retain_in::<u64, _>(first.., |_, _| false)
-                .context(FILE, "truncate")
+            entries.retain_in(first.., |_, _| false).context(FILE, "truncate")
         }
         Change::Purge(index, id) => purge(*index, id, entries, &mut metadata()?),
         Change::Close | Change::Nothing => Ok(()),
@@ -234,9 +232,7 @@ fn purge(index: u64, id: &[u8], entries: &mut Entries<'_>, metadata: &mut Metada
     if before.is_some_and(|(before, _)| before >= index) {
         return Ok(());
     }
-    entries
-        .retain_in::<u64, _>(..=index, |_, _| false)
-        .context(FILE, "purge")?;
+    entries.retain_in(..=index, |_, _| false).context(FILE, "purge")?;
     set(metadata, PURGED, &purged(index, id))
 }
 
