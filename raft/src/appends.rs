@@ -24,7 +24,7 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, timeout};
 
 use crate::machine::Machine;
-use crate::types::TypeConfig;
+use crate::types::{LogId, TypeConfig};
 use crate::wire::Request;
 
 /// How long an append waits for the previous commit. A slower commit is waiting for another node, which should not
@@ -39,6 +39,11 @@ const SPARE_PAUSE: Duration = Duration::from_millis(5);
 const CALLER_WAITS_FOR: Duration = Duration::from_millis(100);
 
 pub(crate) type Append = AppendEntriesRequest<TypeConfig>;
+
+/// The newest entry that a follower has once it has accepted this request.
+pub(crate) fn last_of(append: &Append) -> Option<LogId> {
+    append.entries.last().map(|entry| entry.log_id).or(append.prev_log_id)
+}
 
 /// The calls that may be waiting at a follower.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

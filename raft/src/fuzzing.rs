@@ -9,7 +9,7 @@ use licensing::command::{Command, Entry, Proposal};
 use licensing::digest::Digest;
 use licensing::id::{ClusterId, JoinTokenId, NodeId, SecretHash};
 use licensing::time::At;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse};
+use openraft::raft::{AppendEntriesRequest, SnapshotResponse, VoteRequest, VoteResponse};
 use openraft::{EntryPayload, alias};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -20,10 +20,10 @@ use crate::server::HELLO_BYTES_MAX;
 use crate::stored;
 use crate::supported_version::SupportedVersion;
 use crate::tls::Certificate;
-use crate::types::{Batch, LogEntry, LogId, Membership, TypeConfig, Vote};
+use crate::types::{Batch, LogEntry, LogId, Membership, Payload, TypeConfig, Vote};
 use crate::wire::{
-    Answer, Hello, JOIN_BYTES_MAX, JoinReply, JoinRequest, Member, MemberList, NodeFacts, PROTOCOL, ProposeRefusal,
-    Reply, Request, Synchronised,
+    Answer, Appended, Hello, JOIN_BYTES_MAX, JoinReply, JoinRequest, Member, MemberList, NodeFacts, PROTOCOL,
+    ProposeRefusal, Reply, Request, Synchronised,
 };
 
 /// A kind of message between peers.
@@ -154,7 +154,7 @@ fn log_id() -> LogId {
     LogId::new(alias::CommittedLeaderIdOf::<TypeConfig>::new(3), 7)
 }
 
-fn log_entry(payload: EntryPayload<Batch, u64, openraft::impls::BasicNode>) -> LogEntry {
+fn log_entry(payload: Payload) -> LogEntry {
     LogEntry {
         log_id: log_id(),
         payload,
@@ -203,8 +203,8 @@ pub fn frame_samples(tick: &Entry) -> Vec<(Message, Vec<u8>)> {
     });
     let requests = [
         Request::Append(append),
-        Request::Vote(VoteRequest::new(Vote::new(4, 2), Some(log_id()))),
-        Request::PreVote(VoteRequest::new(Vote::new(4, 2), None)),
+        Request::Vote(VoteRequest::new(Vote::new(4, 2), Some(log_id())).into()),
+        Request::PreVote(VoteRequest::new(Vote::new(4, 2), None).into()),
         Request::SnapshotBegin { vote },
         Request::SnapshotChunk(vec![1, 2, 3]),
         Request::SnapshotEnd,
@@ -217,7 +217,7 @@ pub fn frame_samples(tick: &Entry) -> Vec<(Message, Vec<u8>)> {
         Request::HandOver(Some(NodeId::new(2))),
     ];
     let answers = [
-        Answer::Append(AppendEntriesResponse::Success),
+        Answer::Append(Appended::All),
         Answer::Vote(VoteResponse::new(vote, Some(log_id()), true)),
         Answer::GoOn,
         Answer::Snapshot(SnapshotResponse::new(vote)),

@@ -255,7 +255,7 @@ fn look(raft: &Raft, machine: &Machine, peers: &Peers, handed_over_in: Option<u6
         has_handed_over: handed_over_in == Some(metrics.current_term),
         unfinished,
         voters: membership.voter_ids().collect(),
-        learners: membership.learner_ids().collect(),
+        learners: membership.non_write_voter_ids().collect(),
         caught_up: caught_up.collect(),
         present: present.chain([peers.me.get()]).collect(),
         nodes: machine.ledger(|ledger| ledger.nodes().map(|node| (node.id.get(), Listed::of(node))).collect()),

@@ -1,8 +1,8 @@
 //! openraft's network: one client per peer and purpose, each with its own link. Replication, heartbeats, snapshots and
 //! votes do not wait for each other.
 //!
-//! Late answers count. openraft would wait for a heartbeat's answer only until the next heartbeat, and for a vote only
-//! until the next election. Overloaded nodes miss these limits every time, and would never have a leader.
+//! Late answers count. openraft suggests waiting for a heartbeat's answer only until the next heartbeat, and for a vote
+//! only until the next election. Overloaded nodes miss these limits every time, and would never have a leader.
 
 use std::future::Future;
 use std::io;
@@ -18,21 +18,20 @@ use openraft::impls::BasicNode;
 use openraft::network::v2::RaftNetworkV2;
 use openraft::network::{RPCOption, RaftNetworkFactory, stream_append_sequential};
 use openraft::raft::{
-    AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse,
-    VoteRequest, VoteResponse,
+    AppendResult, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use storage::snapshot::Snapshot as SnapshotFile;
 
-use crate::appends::{Append, Pace, when_due};
+use crate::appends::{Append, Pace, last_of, when_due};
 use crate::link::{CallError, Link};
 use crate::machine::Machine;
 use crate::peers::Peers;
 use crate::types::{TypeConfig, Vote};
-use crate::wire::{Answer, Request};
+use crate::wire::{Answer, Appended, Request};
 
 /// The timeout for sending entries or a vote and writing them to a peer's disk. It is long because a slow disk is not a
 /// failed peer, and a timeout means that everything is sent again.
-const WRITE_WITHIN: Duration = crate::runtime::TIMEOUT_MIN;
+const WRITE_WITHIN: Duration = Duration::from_secs(2);
 
 /// The shortest timeout of a heartbeat and of a transfer of leadership.
 const ANSWER_WITHIN: Duration = Duration::from_millis(500);
@@ -130,7 +129,7 @@ impl Client {
 
 type Snapshot = openraft::alias::SnapshotOf<TypeConfig, SnapshotFile>;
 
-type Acknowledgements<'s> = BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>>;
+type Acknowledgements<'s> = BoxStream<'s, Result<AppendResult<TypeConfig>, RPCError<TypeConfig>>>;
 
 impl RaftNetworkV2<TypeConfig> for Client {
     type SnapshotData = SnapshotFile;
@@ -139,19 +138,23 @@ impl RaftNetworkV2<TypeConfig> for Client {
         &mut self,
         request: Append,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
+    ) -> Result<AppendResult<TypeConfig>, RPCError<TypeConfig>> {
         let within = if request.entries.is_empty() {
             option.soft_ttl().max(ANSWER_WITHIN)
         } else {
             WRITE_WITHIN
         };
-        let follows = request.prev_log_id.map(|id| id.index());
+        let (previous, last) = (request.prev_log_id, last_of(&request));
+        let follows = previous.map(|id| id.index());
         match self.call(Request::Append(request), within).await? {
             // The peer has lost entries, which openraft assumes to be impossible. The fence stops that peer.
-            Answer::Append(AppendEntriesResponse::Conflict) if follows <= self.peers.matched(self.to) => {
+            Answer::Append(Appended::Conflict) if follows <= self.peers.matched(self.to) => {
                 Err(CallError::Unreachable(io::Error::other("the peer lacks entries that it has acknowledged")).into())
             }
-            Answer::Append(response) => Ok(response),
+            Answer::Append(appended) => {
+                let result = appended.result(previous, last);
+                Ok(result.ok_or_else(|| unexpected(&Answer::Append(Appended::Conflict)))?)
+            }
             other => Err(unexpected(&other).into()),
         }
     }
@@ -175,7 +178,7 @@ impl RaftNetworkV2<TypeConfig> for Client {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        Ok(self.ask_for_vote(Request::Vote(request), &option).await?)
+        Ok(self.ask_for_vote(Request::Vote(request.into()), &option).await?)
     }
 
     async fn pre_vote(
@@ -183,7 +186,7 @@ impl RaftNetworkV2<TypeConfig> for Client {
         request: VoteRequest<TypeConfig>,
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
-        Ok(self.ask_for_vote(Request::PreVote(request), &option).await?)
+        Ok(self.ask_for_vote(Request::PreVote(request.into()), &option).await?)
     }
 
     async fn full_snapshot(

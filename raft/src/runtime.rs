@@ -15,10 +15,6 @@ use rand::rngs::SmallRng;
 
 use crate::platform::{Entropy, SystemEntropy};
 
-/// openraft uses timeouts for its calls to peers, and while it stops. The network has its own limits for those calls,
-/// which let late answers count, so openraft must not end them earlier.
-pub(crate) const TIMEOUT_MIN: Duration = Duration::from_secs(2);
-
 thread_local! {
     static ENTROPY: RefCell<Option<Arc<dyn Entropy>>> = const { RefCell::new(None) };
 }
@@ -28,7 +24,7 @@ pub fn set_thread_entropy(entropy: Option<Arc<dyn Entropy>>) {
     ENTROPY.with(|slot| *slot.borrow_mut() = entropy);
 }
 
-/// tokio with replaceable entropy and longer timeouts.
+/// tokio with replaceable entropy.
 #[derive(Debug)]
 pub struct Runtime(TokioRuntime);
 
@@ -62,7 +58,7 @@ impl AsyncRuntime for Runtime {
     }
 
     fn timeout<R, F: Future<Output = R> + OptionalSend>(duration: Duration, future: F) -> Self::Timeout<R, F> {
-        TokioRuntime::timeout(duration.max(TIMEOUT_MIN), future)
+        TokioRuntime::timeout(duration, future)
     }
 
     fn timeout_at<R, F: Future<Output = R> + OptionalSend>(deadline: Self::Instant, future: F) -> Self::Timeout<R, F> {

@@ -16,6 +16,7 @@ use storage::snapshot::Incoming;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
+use crate::appends::last_of;
 use crate::bootstrap::channel::Asked;
 use crate::bootstrap::member::Member;
 use crate::facts::Facts;
@@ -31,7 +32,8 @@ use crate::platform::{BoxFuture, BoxStream, Listener, Platform};
 use crate::tls::{Accepted, Certificate, PeerTls};
 use crate::types::Vote;
 use crate::wire::{
-    Answer, Hello, JOIN_BYTES_MAX, JoinReply, JoinRequest, MemberList, PROTOCOL, Reply, Request, Synchronised,
+    Answer, Appended, Candidacy, Hello, JOIN_BYTES_MAX, JoinReply, JoinRequest, MemberList, PROTOCOL, Reply, Request,
+    Synchronised,
 };
 
 /// How long the other end may take to identify itself.
@@ -240,13 +242,18 @@ impl PeerPort {
 
     async fn handle(&self, request: Request, receiving: &mut Option<Receiving>) -> io::Result<Answer> {
         let raft = &self.raft;
+        let for_me = |candidacy: Candidacy| candidacy.for_voter(raft.metrics().borrow_watched().vote);
         Ok(match request {
-            Request::Append(request) => raft
-                .append_entries(request)
+            Request::Append(request) => {
+                let last = last_of(&request);
+                let result = raft.append_entries(request).await;
+                result.map_or(Answer::Stopped, |result| Answer::Append(Appended::of(&result, last)))
+            }
+            Request::Vote(request) => raft.vote(for_me(request)).await.map_or(Answer::Stopped, Answer::Vote),
+            Request::PreVote(request) => raft
+                .pre_vote(for_me(request))
                 .await
-                .map_or(Answer::Stopped, Answer::Append),
-            Request::Vote(request) => raft.vote(request).await.map_or(Answer::Stopped, Answer::Vote),
-            Request::PreVote(request) => raft.pre_vote(request).await.map_or(Answer::Stopped, Answer::Vote),
+                .map_or(Answer::Stopped, Answer::Vote),
             Request::Transfer(request) => raft
                 .handle_transfer_leader(request)
                 .await

@@ -44,4 +44,4 @@ pub(crate) type Membership = alias::StoredMembershipOf<TypeConfig>;
 /// The range that a snapshot covers.
 pub(crate) type SnapshotMeta = alias::SnapshotMetaOf<TypeConfig>;
 /// The contents of an entry.
-pub(crate) type Payload = openraft::EntryPayload<Batch, u64, openraft::impls::BasicNode>;
+pub(crate) type Payload = openraft::EntryPayload<Batch, openraft::Membership<u64, openraft::impls::BasicNode>>;

@@ -71,7 +71,7 @@ pub(super) fn engine(tuning: &Tuning) -> Result<Arc<Config>, String> {
         max_in_snapshot_log_to_keep: u64::MAX,
         // By default, the pause after a failed request doubles up to a second, and a restarted node waits that long for
         // its entries. Three equal values keep it constant.
-        backoff: "200ms 200ms 200ms".to_owned(),
+        backoff: Some("200ms 200ms 200ms".to_owned()),
         enable_pre_vote: Some(true),
         // By default, a restarted leader continues in its old term, even if it lost the unflushed end of its log. In
         // the simulation, committed entries were lost with this setting.

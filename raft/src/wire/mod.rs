@@ -5,6 +5,8 @@
 //! [`JoinRequest`] and [`Reply`], where release 0.1.0 ignores extra fields. A breaking change must increase
 //! [`PROTOCOL`].
 
+mod consensus;
+
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -12,11 +14,11 @@ use licensing::command::Proposal;
 use licensing::id::{ClusterId, JoinTokenId, NodeId};
 use licensing::outcome::Applied;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse,
-    VoteRequest, VoteResponse,
+    AppendEntriesRequest, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteResponse,
 };
 use serde::{Deserialize, Deserializer, Serialize};
 
+pub(crate) use self::consensus::{Appended, Candidacy};
 use crate::fence::standing::{Greeting, Standing};
 use crate::identity::{Authority, spki_hash, spki_of};
 use crate::supported_version::SupportedVersion;
@@ -58,9 +60,9 @@ fn if_present<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(from: D)
 pub(crate) enum Request {
     /// Replicates entries, or is a heartbeat.
     Append(AppendEntriesRequest<TypeConfig>),
-    Vote(VoteRequest<TypeConfig>),
+    Vote(Candidacy),
     /// Asks whether the peer would vote for the sender.
-    PreVote(VoteRequest<TypeConfig>),
+    PreVote(Candidacy),
     /// Transfers leadership.
     Transfer(TransferLeaderRequest<TypeConfig>),
     /// Starts a snapshot, which follows in chunks.
@@ -157,7 +159,7 @@ pub struct NodeFacts {
 /// The answer to a [`Request`].
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Answer {
-    Append(AppendEntriesResponse<TypeConfig>),
+    Append(Appended),
     /// The answer to `Vote` and `PreVote`.
     Vote(VoteResponse<TypeConfig>),
     Transfer(TransferLeaderResponse<TypeConfig>),
