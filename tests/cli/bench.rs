@@ -10,7 +10,7 @@ fn in_use(dev: &Dev) -> u64 {
 #[test]
 fn bench_counts_every_kind_of_call_and_releases_its_seats() {
     let dev = Dev::start();
-    let line = "bench --clients 2,4 --duration 400ms --warmup 100ms -o json";
+    let line = "bench --clients 2,4 --count 200 --duration 60s --warmup 0s -o json";
     let report = dev.usher(line).expect_code(0).json();
     let runs = report["runs"].as_array().unwrap();
     assert_eq!((&runs[0]["clients"], &runs[1]["clients"]), (&2.into(), &4.into()));
@@ -158,7 +158,7 @@ fn bench_at_a_fixed_rate_counts_every_scheduled_call_and_keeps_the_call_mix() {
 #[test]
 fn bench_with_mix_refused_counts_refusals_as_answers() {
     let dev = Dev::start();
-    let line = "bench --mix refused --clients 13 --duration 400ms --warmup 300ms -o json";
+    let line = "bench --mix refused --clients 13 --count 100 --duration 60s --warmup 0s -o json";
     let run = &dev.usher(line).expect_code(0).json()["runs"][0];
     assert!(run["calls"]["refused"]["count"].as_u64().unwrap() > 0, "{run}");
     assert_eq!(run["errors"], serde_json::json!({}));
@@ -166,7 +166,7 @@ fn bench_with_mix_refused_counts_refusals_as_answers() {
     let run = &dev.usher(line).expect_code(0).json()["runs"][0];
     assert!(run["calls"]["refused"]["count"].as_u64().unwrap() > 0, "{run}");
     assert_eq!(in_use(&dev), 0);
-    let line = "bench --mix refused --clients 3 --duration 200ms --warmup 0s";
+    let line = "bench --mix refused --clients 3 --count 20 --duration 60s --warmup 0s";
     let err = dev.usher(line).expect_code(1).err;
     assert!(
         err.contains("no request was refused") && err.contains("--clients"),
@@ -236,7 +236,7 @@ fn bench_refuses_invalid_options_before_it_measures() {
 fn bench_fails_if_no_call_is_answered() {
     let dev = Dev::start();
     let ended = dev
-        .usher("bench --clients 1 --duration 200ms --warmup 0s --license-key CODITECT-WRONG")
+        .usher("bench --clients 1 --count 2 --duration 60s --warmup 0s --license-key CODITECT-WRONG")
         .expect_code(1);
     assert!(
         ended.err.contains("no call succeeded: INVALID_REQUEST"),
@@ -251,7 +251,7 @@ fn bench_fails_if_no_call_is_answered() {
 #[test]
 fn bench_fails_if_the_license_has_too_few_seats() {
     for line in [
-        "bench --clients 13 --mix heartbeat --duration 300ms --warmup 0s",
+        "bench --clients 13 --mix heartbeat --count 100 --duration 60s --warmup 0s",
         "bench sessions --count 20 --clients 3",
         "bench batch --sessions 20 --per-call 3 --clients 2 --duration 200ms",
     ] {

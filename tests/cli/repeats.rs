@@ -42,7 +42,7 @@ fn unknown_outcome_error_includes_the_idempotency_key_for_a_retry() {
     assert_eq!(answer["code"], "OUTCOME_UNKNOWN");
     let key = answer["idempotency_key"].as_str().unwrap();
     assert!(open.err.contains(&format!("--idempotency-key {key}")), "{}", open.err);
-    assert_eq!(customers(&dev, "Ada"), 1, "it had been done");
+    crate::usher::wait_for("the customer", || (customers(&dev, "Ada") == 1).then_some(()));
     dev.usher(&format!("customer create Ada --idempotency-key {key}"))
         .expect_code(0);
     assert_eq!(customers(&dev, "Ada"), 1);

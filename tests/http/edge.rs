@@ -50,7 +50,7 @@ async fn every_answer_has_a_request_id_and_security_headers() {
 async fn the_checked_in_openapi_document_is_served() {
     let server = TestServer::start().await;
     let document = server.fetch(&server.url("/openapi.json")).await;
-    assert!(document == self::document());
+    assert_eq!(document, self::document());
 }
 
 #[tokio::test]
@@ -265,8 +265,12 @@ async fn a_running_request_is_completed_before_the_server_stops() {
     // The server must have read the request's headers before the shutdown starts. A completed call on another
     // connection ensures that.
     server.get("/cluster").await.expect(200);
+    let address = server.server.api_address();
     let ending = tokio::spawn(server.server.shutdown());
-    tokio::time::sleep(Duration::from_millis(50)).await;
+    until("the end of new connections", async || {
+        TcpStream::connect(address).await.err()
+    })
+    .await;
     stream.write_all(body.as_bytes()).await.unwrap();
     let mut answer = String::new();
     timeout(SOON, stream.read_to_string(&mut answer))

@@ -372,9 +372,8 @@ async fn one_ip_address_cannot_fill_the_memory_with_unfinished_request_bodies() 
                     content-length: 65000\r\n\r\n{";
         connection.write_all(head.as_bytes()).await.unwrap();
         let mut status = [0; 12];
-        let read = tokio::time::timeout(Duration::from_secs(8), connection.read_exact(&mut status)).await;
-        read.map(|_| String::from_utf8_lossy(&status).into_owned())
-            .unwrap_or_default()
+        let read = tokio::time::timeout(crate::support::SOON, connection.read_exact(&mut status)).await;
+        read.map_or_default(|_| String::from_utf8_lossy(&status).into_owned())
     };
     let mut answers = stream::iter(0..12).map(begin).buffer_unordered(12);
     assert_eq!(answers.next().await.unwrap(), "HTTP/1.1 503");

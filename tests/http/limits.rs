@@ -186,8 +186,8 @@ async fn a_refused_body_that_never_ends_is_cut_off() {
 #[tokio::test]
 async fn a_silent_connection_is_closed() {
     let server = TestServer::with(impatient()).await;
-    let mut stream = connect(&server).await;
     let started = Instant::now();
+    let mut stream = connect(&server).await;
     rest(&mut stream).await;
     assert!(
         started.elapsed() >= Duration::from_millis(800),
