@@ -5,12 +5,14 @@ use serde_json::{Value, json};
 
 use super::cells::{cell, minute};
 use super::connection::Connection;
-use super::listing::Paging;
+use super::consequence::{Consent, Consequence};
+use super::listing::{Paging, all_items};
 use super::output::{Cell, Output, Style};
 use super::request_body::{require_change, set};
 use super::resource::Kind;
 use super::{Answered, personal_data};
 use crate::client::api::{self, ChangedPerson, Object, Person};
+use crate::client::{CallError, Client};
 
 /// Manage the people who can sign in, and their roles
 #[derive(Debug, Args)]
@@ -80,13 +82,14 @@ Examples:
   usher person update bob@exmple.com --email bob@example.com --reset-access
 
 A new address replaces an open invitation link. A move to another customer, or between a customer
-and the staff, always resets the person's access.")]
+and the staff, always resets the person's access. A lower role stops those of their API tokens that
+may do more.")]
     Update(Update),
-    /// Disable a person: sign them out everywhere and reject new sign-ins
+    /// Disable a person: sign them out everywhere, reject new sign-ins, and stop their API tokens
     #[command(after_help = "\
 Example:
   usher person disable ann@example.com")]
-    Disable(Which),
+    Disable(Leaving),
     /// Enable a disabled person
     #[command(after_help = "\
 Example:
@@ -107,11 +110,11 @@ Example:
 Example:
   usher person forget-identities ann@example.com")]
     ForgetIdentities(Which),
-    /// Remove a person; the audit log keeps their actions
+    /// Remove a person and stop their API tokens; the audit log keeps their actions
     #[command(after_help = "\
 Example:
   usher person remove ann@example.com")]
-    Remove(Which),
+    Remove(Leaving),
     /// Write everything that is stored about a person or an address, as JSON
     #[command(after_help = "\
 Example:
@@ -136,6 +139,15 @@ Examples:
 struct Which {
     /// The person's e-mail address or id
     person: String,
+}
+
+#[derive(Debug, Args)]
+struct Leaving {
+    #[command(flatten)]
+    which: Which,
+
+    #[command(flatten)]
+    consent: Consent,
 }
 
 #[derive(Debug, Args)]
@@ -180,6 +192,9 @@ struct Update {
     /// show a new link. Use it if another person may have used the account
     #[arg(long)]
     reset_access: bool,
+
+    #[command(flatten)]
+    consent: Consent,
 }
 
 /// The role of a person.
@@ -280,7 +295,9 @@ impl Noun {
                 let item = client.call(api::invite_person(&person)).await?;
                 return KIND.show_with(output, &item.read_as(), LINK_ONCE);
             }
-            Verb::Remove(Which { person }) => {
+            Verb::Remove(Leaving { which, consent }) => {
+                let person = which.person;
+                stopping_tokens(&client, &person, None).await?.confirm(consent)?;
                 client.call(api::remove_person(&person)).await?;
                 let answer = json!({"removed": person});
                 return Ok(output.answer(&answer, |_| format!("{person} is removed.\n"))?);
@@ -292,10 +309,18 @@ impl Noun {
                     format!("No identity provider account is linked to {person} any more.\n")
                 })?);
             }
-            Verb::Disable(which) => (which, json!({"disabled": true})),
+            Verb::Disable(Leaving { which, consent }) => {
+                stopping_tokens(&client, &which.person, None).await?.confirm(consent)?;
+                (which, json!({"disabled": true}))
+            }
             Verb::Enable(which) => (which, json!({"disabled": false})),
             Verb::ForgetTotp(which) => (which, json!({"totp": false})),
             Verb::Update(update) => {
+                if update.reset_access || update.role.is_some() {
+                    let left = update.role.filter(|_| !update.reset_access);
+                    let tokens = stopping_tokens(&client, &update.which.person, left).await?;
+                    tokens.confirm(update.consent)?;
+                }
                 let mut body = json!({});
                 set(&mut body, "email", update.email);
                 set(&mut body, "name", update.name);
@@ -310,6 +335,31 @@ impl Noun {
             .await?;
         KIND.show_with(output, &item.read_as(), &advice(&change, &item))
     }
+}
+
+/// Names the API tokens that stop if a person is left with the role `left`, or with none.
+async fn stopping_tokens(client: &Client, person: &str, left: Option<Role>) -> Result<Consequence, CallError> {
+    let mut consequence = Consequence::default();
+    // A customer's people have no tokens, and their team admins may not list any.
+    if client.call(api::get_person(person)).await?.customer().is_some() {
+        return Ok(consequence);
+    }
+    let call = api::list_tokens()
+        .with("stops_with", Some(person))
+        .with("new_role", left.and_then(Role::name));
+    let tokens = all_items(client, call).await?;
+    for token in &tokens {
+        let (name, id, scope) = (token.name(), token.id(), token.scope());
+        let used = token.used_at();
+        let used = used
+            .timestamp()
+            .map_or("never used".to_owned(), |at| format!("last used {}", at.strftime("%F")));
+        consequence.loss(format!("The API token {name} stops working ({id}, {scope}, {used})."));
+    }
+    if !tokens.is_empty() {
+        consequence.gain("If a program needs one, let another owner create a new token with `usher token create`.");
+    }
+    Ok(consequence)
 }
 
 /// The advice after an update: how it affected the person's access, and which access still remains.

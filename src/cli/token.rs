@@ -13,7 +13,7 @@ use super::consequence::{Consent, Consequence};
 use super::failure::Failure;
 use super::listing::Paging;
 use super::node::Settings;
-use super::output::{Output, Style};
+use super::output::{Cell, Output, Style};
 use super::parse::{self, End};
 use super::request_body::set;
 use super::resource::Kind;
@@ -142,6 +142,7 @@ const KIND: Kind<Token> = Kind {
         ("TOKEN", |item| cell(item.id())),
         ("NAME", |item| cell(item.name())),
         ("SCOPE", |item| cell(item.scope())),
+        ("CREATOR", creator),
         ("USED", |item| minute(item.used_at())),
         ("EXPIRES", |item| end(item.expires_at())),
         ("REVOKED", |item| minute(item.revoked_at())),
@@ -156,6 +157,7 @@ const KIND: Kind<Token> = Kind {
         ("customer", |item| cell(item.customer())),
         ("shop", |item| cell(item.shop())),
         ("created by", |item| cell(item.created_by())),
+        ("creator", creator),
         ("used", |item| minute(item.used_at())),
         ("created", |item| minute(item.created_at())),
         ("expires", |item| end(item.expires_at())),
@@ -165,6 +167,15 @@ const KIND: Kind<Token> = Kind {
     none: "There are no tokens.",
     ..Kind::DEFAULT
 };
+
+/// The person on whom a token depends, and whether the token has stopped because of them.
+fn creator(item: &Token) -> Cell {
+    if item.stopped() != Some(true) {
+        return cell(item.creator_email());
+    }
+    let person = item.creator_email().unwrap_or_else(|| "a removed person".to_owned());
+    Cell::new(format!("{person}: token stopped")).styled(Style::Bad)
+}
 
 impl Noun {
     pub(super) async fn run(self, output: Output) -> Answered {
@@ -217,7 +228,7 @@ fn recover(settings: &Settings, output: Output) -> Answered {
 /// A token's default end: in one year, at the end of the day, so that a repeated command sends the same request.
 fn in_a_year() -> Result<End, Failure> {
     let then = parse::until("366d").map_err(Failure::Usage)?;
-    let midnight = then.to_zoned(jiff::tz::TimeZone::UTC).start_of_day()?;
+    let midnight = then.to_zoned_datetime(jiff::tz::TimeZone::UTC).start_of_day()?;
     Ok(End::At(midnight.timestamp()))
 }
 

@@ -69,6 +69,7 @@ mod shop_exports;
 mod sign_up;
 mod support;
 mod temporary;
+mod token_creators;
 mod user_tokens;
 mod users;
 mod workers;

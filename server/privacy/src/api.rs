@@ -3,6 +3,7 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
+use licensing::cluster::ApiToken;
 use licensing::document::DocumentKey;
 use licensing::id::DocumentId;
 use licensing::ledger::Ledger;
@@ -13,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::access::Vendor::{Owner, Support};
 use usher_api::auth::access::staff;
+use usher_api::auth::api_token::stops_with;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
 use usher_api::http::extract::Json;
@@ -269,6 +271,11 @@ async fn notes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> 
     if !rows.assignments.is_empty() || !rows.tickets.is_empty() {
         notes.push("Applications on these named seats stop, and waiting ones lose their place.".to_owned());
     }
+    api.cluster().ledger(|ledger| {
+        let stops = |token: &&ApiToken| whose.people.iter().any(|id| stops_with(token, ledger, *id, None));
+        let tokens = ledger.api_tokens(None).filter(stops);
+        notes.extend(tokens.map(|token| format!("The API token {} stops working ({}).", token.name, token.id)));
+    });
     if !records.thinned.is_empty() {
         notes.push("Reports lose the erased sessions and refusals. The hourly usage for invoices stays.".to_owned());
     }

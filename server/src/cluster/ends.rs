@@ -8,6 +8,7 @@ use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use raft::ClusterStatus;
 use serde::Serialize;
+use usher_api::auth::api_token::is_stopped;
 use usher_api::{Timestamp, clocks};
 use usher_sites::expiry;
 use utoipa::ToSchema;
@@ -110,7 +111,8 @@ fn of_nodes(kind: Kind, nodes: &[Certificates], until: impl Fn(&Certificates) ->
 fn of_tokens(ledger: &Ledger, now: At) -> Vec<End> {
     let end_of = |token: &ApiToken| {
         let (end, used_at) = (token.expires_at?, ledger.token_use(token.id)?.used_at?);
-        let is_lasting = token.revoked_at.is_none() && end.since(token.created_at) > WARNED_BEFORE;
+        let is_lasting =
+            token.revoked_at.is_none() && !is_stopped(token, ledger) && end.since(token.created_at) > WARNED_BEFORE;
         let is_in_use = ledger.at().since(used_at) <= IN_USE_FOR && ledger.at().since(end) < WARNED_BEFORE;
         (is_lasting && is_in_use).then_some(end)
     };

@@ -282,6 +282,15 @@ export const queries = {
       staleTime: 60_000,
       retry: false,
     }),
+  stoppingTokens: (stops_with: string, new_role?: Schemas['RoleName']) =>
+    queryOptions({
+      queryKey: ['tokens', { stops_with, new_role }],
+      queryFn: () =>
+        readAll((cursor) =>
+          body(api.GET('/api/v1/tokens', { params: { query: { limit: 200, cursor, stops_with, new_role } } })),
+        ),
+      staleTime: 0,
+    }),
   tokens: pages(['tokens'], (cursor) =>
     body(api.GET('/api/v1/tokens', { params: { query: { limit: PAGE_SIZE, cursor } } })),
   ),

@@ -7,6 +7,7 @@ import { useSave } from '../api/useSave';
 import { type Role, useAccount } from '../auth/login';
 import { useDraft } from '../drafts';
 import { isMemberRole } from '../format/person';
+import { StoppingTokens, useStoppingTokens } from '../persons/StoppingTokens';
 import { FormDialog } from '../ui/FormDialog';
 import { CustomerSelect } from './CustomerSelect';
 import { RoleSelect } from './RoleSelect';
@@ -82,11 +83,13 @@ export function PersonForm(props: {
   const isMove = (isMemberRole(role) ? customer : '') !== (base.customer ?? '');
   const isUsed = base.has_password || base.identity_providers.length > 0;
   const isReaddressed = isUsed && email.trim() !== base.email;
+  const stopping = useStoppingTokens(base, resetAccess || role !== base.role, resetAccess ? undefined : role);
   return (
     <FormDialog
       title={`Edit ${person.name}`}
       submit="Save"
       busy={save.isPending}
+      waits={stopping.isLoading}
       error={error}
       note={conflictNote(save)}
       onSubmit={form.onSubmit((values) => save.mutate(values))}
@@ -120,6 +123,7 @@ export function PersonForm(props: {
         disabled={isMove}
         onChange={(event) => form.setFieldValue('resetAccess', event.currentTarget.checked)}
       />
+      <StoppingTokens {...stopping} />
     </FormDialog>
   );
 }

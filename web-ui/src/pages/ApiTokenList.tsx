@@ -8,6 +8,7 @@ import { usePermissions } from '../auth/login';
 import { tokenName } from '../format/apiToken';
 import { UTC } from '../format/timeZone';
 import { ApiTokenForm } from '../forms/ApiTokenForm';
+import { ActorName } from '../ui/ActorName';
 import { ShortId } from '../ui/CopyIcon';
 import { CustomerName } from '../ui/CustomerName';
 import { FormDialog } from '../ui/FormDialog';
@@ -56,6 +57,7 @@ export function Page() {
               ),
             },
             { label: 'Status', cell: stateOf },
+            { label: 'Creator', wrap: true, cell: creatorOf },
             { label: 'Created', cell: ({ created_at }) => <RelativeTime time={created_at} /> },
             {
               label: 'Expires',
@@ -90,10 +92,17 @@ export function Page() {
   );
 }
 
-function stateOf({ revoked_at, expires_at }: Token) {
+function stateOf({ revoked_at, expires_at, stopped }: Token) {
   if (revoked_at) return <Status tone="bad">revoked</Status>;
   if (expires_at && Date.parse(expires_at) < Date.now()) return <Status tone="bad">expired</Status>;
+  if (stopped) return <Status tone="bad">creator lost access</Status>;
   return <Status tone="good">valid</Status>;
+}
+
+function creatorOf({ creator_email, created_by, stopped }: Token) {
+  if (creator_email) return creator_email;
+  if (stopped) return <span className="dim">a removed person</span>;
+  return created_by && <ActorName id={created_by} />;
 }
 
 function Revoke({ token, onClose }: { token: Token; onClose: () => void }) {

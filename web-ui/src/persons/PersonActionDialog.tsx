@@ -8,6 +8,7 @@ import { useSave } from '../api/useSave';
 import { useAccount } from '../auth/login';
 import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
+import { StoppingTokens, useStoppingTokens } from './StoppingTokens';
 
 type PersonWithLink = Schemas['PersonWithLink'];
 
@@ -42,7 +43,7 @@ const QUESTIONS: { [ask in Question]: { title: string; submit: string; done: str
     title: 'Enable',
     submit: 'Enable',
     done: 'Enabled:',
-    text: 'They can sign in again as before. Old invitation links stay invalid.',
+    text: 'They can sign in again as before, and API tokens that they created work again. Old invitation links stay invalid.',
   },
   remove: {
     title: 'Remove',
@@ -66,6 +67,7 @@ export function PersonActionDialog(props: {
   const isMember = losesAccess && Boolean(person.customer);
   const team = useQuery({ ...queries.customer(person.customer ?? ''), enabled: isMember });
   const isContact = isMember && team.data?.email?.toLowerCase() === person.email.toLowerCase();
+  const stopping = useStoppingTokens(person, losesAccess);
   const save = useSave<undefined, unknown>({
     send: (_, header) => {
       const params = { path: { id: person.id }, header };
@@ -97,12 +99,13 @@ export function PersonActionDialog(props: {
       submit={submit}
       danger={['remove', 'disable', 'totp'].includes(ask)}
       busy={save.isPending}
-      waits={team.isLoading}
+      waits={team.isLoading || stopping.isLoading}
       error={save.error}
       onSubmit={() => save.mutate(undefined)}
       onClose={props.onClose}
     >
       <Text size="sm">{text}</Text>
+      <StoppingTokens {...stopping} />
       {losesAccess && <Stays person={person} />}
       {isContact && (
         <Callout tone="warn" title={`${person.name} keeps getting the company's mails`}>

@@ -8,7 +8,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName};
 use licensing::actor::Actor;
 use licensing::catalogue::License;
-use licensing::cluster::{ApiToken, Scope, Shop};
+use licensing::cluster::{Scope, Shop};
 use licensing::command::{Command, Proposal, Request};
 use licensing::id::{ApiTokenId, CustomerId, LoginId, PersonId};
 use licensing::ledger::Ledger;
@@ -22,6 +22,7 @@ use usher_node::limits::turns::Turn;
 use zeroize::Zeroizing;
 
 use super::access::{self, Rule};
+use super::api_token::{has_ended, is_stopped, works};
 use super::cost::Cost;
 use super::last_used::Used;
 use super::lookup_limit::Source;
@@ -173,7 +174,7 @@ impl Caller {
     /// is unchanged.
     pub fn is_still_in(&self, ledger: &Ledger) -> bool {
         match self.who {
-            Who::Token(id) => ledger.api_token(id).is_some_and(|token| !has_ended(token, ledger)),
+            Who::Token(id) => ledger.api_token(id).is_some_and(|token| works(token, ledger)),
             Who::Person(person, login) => {
                 let person = ledger.person(person).filter(|person| person.disabled_at.is_none());
                 ledger.login(login).is_some() && person.is_some_and(|person| person.role == self.role)
@@ -356,15 +357,21 @@ async fn bearer(parts: &Parts, api: &Api, call: &Rule) -> Result<(ApiTokenId, Sc
     let secret = api.lookup().api_token(&text);
     let find = |ledger: &Ledger| {
         let token = ledger.api_token_by_secret(&secret)?;
-        Some((token.id, token.scope, has_ended(token, ledger)))
+        let refusal = if has_ended(token, ledger) {
+            Some("This API token has expired or was revoked. Create a new one with `usher token create`.")
+        } else {
+            is_stopped(token, ledger).then_some(
+                "The person who created this API token was removed, is disabled, or has a lower role now. Ask an owner \
+                 for a new token.",
+            )
+        };
+        Some((token.id, token.scope, refusal))
     };
     match found(parts, api, call, find).await? {
-        Some((id, scope, false)) => Ok((id, scope)),
-        Some((_, _, true)) => {
+        Some((id, scope, None)) => Ok((id, scope)),
+        Some((_, _, Some(refusal))) => {
             api.metrics().unknown_api_token();
-            Err(unauthenticated(
-                "This API token has expired or was revoked. Create a new one with `usher token create`.",
-            ))
+            Err(unauthenticated(refusal))
         }
         None if text.starts_with(FREE_TOKEN_PREFIX) => Err(unauthenticated(
             "A scheduler's token works only with `usher license free`. Create an API token with `usher token create`.",
@@ -376,11 +383,6 @@ async fn bearer(parts: &Parts, api: &Api, call: &Rule) -> Result<(ApiTokenId, Sc
             ))
         }
     }
-}
-
-/// Whether an API token was revoked or has expired.
-pub fn has_ended(token: &ApiToken, ledger: &Ledger) -> bool {
-    token.revoked_at.is_some() || token.expires_at.is_some_and(|end| end <= ledger.at())
 }
 
 /// The API token from the `Authorization` header. Pasted quotes and line breaks are ignored.

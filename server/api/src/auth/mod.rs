@@ -2,6 +2,7 @@
 //! against that rule.
 
 pub mod access;
+pub mod api_token;
 pub mod caller;
 pub mod cost;
 pub(crate) mod last_used;

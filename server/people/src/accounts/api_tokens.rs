@@ -12,6 +12,7 @@ use licensing::version::Feature;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
+use usher_api::auth::api_token::{creator, is_stopped, stops_with};
 use usher_api::auth::caller::{Caller, actor_text};
 use usher_api::auth::role::RoleName;
 use usher_api::http::extract::{InPath, Json, MaybeJson, Query};
@@ -27,6 +28,7 @@ use usher_licenses::catalogue::customers::customer_id;
 use usher_node::keyed_hash::token_text;
 use utoipa::{IntoParams, ToSchema};
 
+use super::person;
 use crate::state::PeopleApi;
 
 /// The permissions of an API token: everything, heartbeat batches only, the sales of one shop, spending from meters, or those of the role with the same name.
@@ -115,6 +117,12 @@ pub(crate) struct Token {
     /// The id of the person or token that created this token, or `system`. `null` for tokens from before this was
     /// recorded.
     created_by: Option<String>,
+    /// The e-mail address of the person who created this token, directly or through other tokens. `null` if no person
+    /// did, or if the person was removed.
+    creator_email: Option<String>,
+    /// Whether the token is refused because that person was removed, is disabled, or has a role that may do less than
+    /// the token.
+    stopped: bool,
     /// When the token expires; `null` means never.
     expires_at: Option<Timestamp>,
     /// When the token was last used, accurate to a few minutes.
@@ -139,6 +147,8 @@ impl Token {
             shop,
             created_at: Timestamp(token.created_at),
             created_by: known.and_then(|known| known.created_by).map(actor_text),
+            creator_email: creator(ledger, token.id).and_then(|id| Some(ledger.person(id)?.email.to_string())),
+            stopped: is_stopped(token, ledger),
             expires_at: token.expires_at.map(Timestamp),
             used_at: known.and_then(|known| known.used_at).map(Timestamp),
             revoked_at: token.revoked_at.map(Timestamp),
@@ -172,11 +182,16 @@ pub(crate) struct NewToken {
     expires_at: Option<Timestamp>,
 }
 
-/// Pagination of the list of API tokens.
+/// Filters and pagination of the list of API tokens.
 #[derive(Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct TokenQuery {
+    /// Only the working tokens that stop if the person with this id or e-mail address is removed or disabled.
+    stops_with: Option<String>,
+    /// With `stops_with`: only the tokens that stop if that person gets this role instead.
+    #[param(inline)]
+    new_role: Option<RoleName>,
     /// The maximum number of items per page.
     #[serde(default)]
     limit: Limit,
@@ -201,14 +216,23 @@ async fn named(api: &Api, text: &str) -> Result<ApiTokenId, ApiError> {
 #[utoipa::path(
     get, path = "/tokens", tag = "access", params(TokenQuery),
     responses((status = 200, description = "A page of API tokens.", body = Page<Token>)),
+    extensions(("x-errors" = json!(["NOT_FOUND"]))),
 )]
 pub(crate) async fn list_tokens(
     State(api): State<PeopleApi>,
-    _: Caller,
+    caller: Caller,
     Query(query): Query<TokenQuery>,
 ) -> Result<Answer<Page<Token>>, ApiError> {
+    let person = match &query.stops_with {
+        Some(text) => Some(person::named(&api, &caller, text).await?.id),
+        None if query.new_role.is_some() => return Err(ApiError::field("new_role", "only with stops_with")),
+        None => None,
+    };
+    // A customer's role needs a customer, and covers no token: the same as having no role.
+    let left = query.new_role.and_then(|role| role.at(None).ok());
     list(&api, query.limit, query.cursor, |ledger, token| {
-        Some(Token::of(ledger, token))
+        let is_listed = person.is_none_or(|person| stops_with(token, ledger, person, left));
+        is_listed.then(|| Token::of(ledger, token))
     })
     .await
 }

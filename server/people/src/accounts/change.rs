@@ -38,8 +38,8 @@ pub(crate) struct PersonChange {
     role: Option<RoleName>,
     /// The id or reference of a member's customer.
     customer: Option<Handle>,
-    /// `true` ends all logins and links of the person and prevents new ones. `false` allows the person to sign in
-    /// again.
+    /// `true` ends all logins and links of the person and prevents new ones, and stops the API tokens that they
+    /// created. `false` allows the person to sign in again, and those tokens work again.
     #[serde(default, deserialize_with = "given")]
     #[schema(value_type = bool, required = false)]
     disabled: Option<bool>,
@@ -69,7 +69,8 @@ pub(crate) struct ChangedPerson {
 }
 
 /// Change a person. The last owner who can sign in cannot be demoted or disabled. A new address replaces an unused
-/// invitation link. A move to another customer, or between a customer and the staff, resets the person's access.
+/// invitation link. A move to another customer, or between a customer and the staff, resets the person's access. A
+/// lower role stops those of their API tokens that may do more.
 #[utoipa::path(
     patch, path = "/people/{id}", tag = "people", request_body = PersonChange,
     params(("id" = String, Path, description = "The person's id or e-mail address.")),

@@ -88,7 +88,8 @@ pub(super) fn as_seen(caller: &Caller, person: &Row) -> Option<u32> {
     caller.customer().map(|_| person.version)
 }
 
-/// Delete a person. They can no longer sign in. The audit log keeps their actions under their id.
+/// Delete a person. They can no longer sign in, and the API tokens that they created stop. The audit log keeps
+/// their actions under their id.
 #[utoipa::path(
     delete, path = "/people/{id}", tag = "people",
     params(("id" = String, Path, description = "The person's id or e-mail address.")),

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeSet;
 
-use licensing::actor::Actor;
 use licensing::cluster::{ApiToken, Scope};
 use licensing::command::Command;
 use licensing::id::{ApiTokenId, PersonId};
@@ -14,7 +13,7 @@ use licensing::ledger::Ledger;
 use licensing::outcome::Outcome;
 use licensing::people::{NO_PASSWORD, Person, UpdatePerson};
 use licensing::version::Feature;
-use usher_api::auth::caller::has_ended;
+use usher_api::auth::api_token::{creator, has_ended};
 use usher_api::auth::steps::Steps;
 use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
@@ -118,15 +117,7 @@ fn tokens_of(ledger: &Ledger, steps: &Steps<'_>, person: PersonId) -> BTreeSet<A
     if steps.caller.customer().is_some() {
         return BTreeSet::new();
     }
-    let creator = |token: ApiTokenId| ledger.token_use(token)?.created_by;
-    // The chain of creators has no cycles, because a token is older than the tokens that it created.
-    let is_theirs = |token: &ApiToken| {
-        let parent = |actor: &Actor| match actor {
-            Actor::Token(id) => creator(*id),
-            Actor::System | Actor::Client | Actor::Person(_) => None,
-        };
-        std::iter::successors(creator(token.id), parent).any(|actor| actor == Actor::Person(person))
-    };
+    let is_theirs = |token: &ApiToken| creator(ledger, token.id) == Some(person);
     let valid = ledger.api_tokens(None).filter(|token| !has_ended(token, ledger));
     valid.filter(|token| is_theirs(token)).map(|token| token.id).collect()
 }
