@@ -1,6 +1,8 @@
 //! Commands show what they take away. A person is asked, and a script is not.
 
-use crate::usher::{Dev, at_terminal};
+use serde_json::json;
+
+use crate::usher::{Dev, at_terminal, post, post_with};
 
 fn license_of(dev: &Dev) -> String {
     let listed = dev.usher("license list -o json").expect_code(0).json();
@@ -99,4 +101,36 @@ fn a_script_an_agreement_and_the_flag_all_continue() {
     assert!(was_suspended());
     let unasked = at_terminal(&dev.command(&format!("{suspend} --yes")), "").expect_code(0);
     assert!(!unasked.out.contains("[y/N]") && was_suspended(), "{unasked:?}");
+}
+
+#[test]
+fn the_tokens_that_stop_with_their_creator_are_named_first() {
+    let dev = Dev::start();
+    let (url, password) = (dev.fact("url"), "correct horse battery");
+    for name in ["ben", "ann"] {
+        let invited = dev.usher(&format!("person create {name}@example.com {name} --role owner -o json"));
+        let link = invited.expect_code(0).json()["link"].as_str().unwrap().to_owned();
+        let secret = link.split_once('#').unwrap().1;
+        post(url, "/api/v1/setup", &json!({"secret": secret, "password": password}));
+    }
+    let login = json!({"email": "ann@example.com", "password": password});
+    let (head, _) = post_with(url, "/api/v1/logins", "", &login);
+    let cookie = head.split_once("set-cookie: ").unwrap().1.split(';').next().unwrap();
+    let as_ann = format!("Cookie: {cookie}\r\nSec-Fetch-Site: same-origin\r\n");
+    post_with(
+        url,
+        "/api/v1/tokens",
+        &as_ann,
+        &json!({"name": "deploy", "scope": "admin"}),
+    );
+
+    for verb in ["remove", "disable", "update --role operator", "update --reset-access"] {
+        let declined = at_terminal(&dev.command(&format!("person {verb} ann@example.com")), "n\n").expect_code(1);
+        assert!(declined.out.contains("token deploy stops"), "{verb}: {declined:?}");
+    }
+    let tokens = || dev.usher("token list").expect_code(0).out;
+    assert!(tokens().contains("ann@example.com") && !tokens().contains("stopped"));
+    let removed = dev.usher("person remove ann@example.com").expect_code(0);
+    assert!(removed.err.contains("token deploy stops"), "{removed:?}");
+    assert!(tokens().contains("a removed person: token stopped"));
 }

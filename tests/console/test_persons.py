@@ -138,3 +138,27 @@ def test_people_are_invited_edited_signed_out_and_removed(server, tab, open_tab)
     tab.check_accessibility()
     tab.confirm("Remove")
     row.wait_for(state="detached")
+
+
+def test_dialogs_name_the_tokens_that_stop_with_their_creator(server, tab):
+    server.person("ben@example.com", "Ben", "owner")
+    ann = server.person("ann@example.com", "Ann", "owner")
+    for name, scope in (("Deployment", "admin"), ("Nightly report", "auditor")):
+        ann.must("POST", "/tokens", {"name": name, "scope": scope})
+    tab.open_with_token(f"{server.url}/people", server.token)
+
+    choose_action(tab, "Ann", "Edit")
+    tab.pick("Role", re.compile("^Operator"))
+    tab.dialog.get_by_text("Deployment").wait_for()
+    assert tab.dialog.get_by_text("Nightly report").count() == 0
+    tab.confirm("Save")
+
+    choose_action(tab, "Ann", "Remove")
+    tab.dialog.get_by_text("Nightly report").wait_for()
+    assert tab.dialog.get_by_text("Deployment").count() == 0
+    tab.check_accessibility()
+    tab.press("Cancel")
+
+    tab.navigation.get_by_role("link", name="API tokens").click()
+    tab.row("Deployment").get_by_text("creator lost access").wait_for()
+    tab.row("Nightly report").get_by_text("ann@example.com").wait_for()
