@@ -27,7 +27,7 @@ impl From<VoteRequest<TypeConfig>> for Candidacy {
 }
 
 impl Candidacy {
-    /// The request for a voter whose own vote is `own`. A transfer overrides only the lease of the leader that asked
+    /// The request for a voter whose own vote is `own`. A transfer replaces only the leader that asked
     /// for it. A term has one leader, so that is the voter's leader if the candidate's term follows directly.
     pub(crate) fn for_voter(self, own: Vote) -> VoteRequest<TypeConfig> {
         let follows = own.leader_id.term.checked_add(1) == Some(self.vote.leader_id.term);
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn a_transfer_overrides_only_the_lease_of_the_leader_that_asked_for_it() {
+    fn a_transfer_replaces_only_the_leader_that_asked_for_it() {
         let overrides = |is_transfer, own_term| {
             let (vote, last_log_id) = (Vote::new(5, 2), Some(entry(9)));
             let candidacy = Candidacy {
