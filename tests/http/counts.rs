@@ -19,12 +19,13 @@ const WIDTH: usize = 32;
 /// Ticks and workers allocate too, so the round with the fewest allocations counts.
 const ROUNDS: usize = 6;
 
-/// The expected number of allocations and allocated bytes for each call. Update them when a change is intended.
+/// The expected number of allocations and allocated bytes for each call. Update them when a change is intended. About
+/// 8 KB of each call are a new read buffer of hyper.
 const RECORDED: [(&str, [u64; 2]); 4] = [
-    ("acquire", [89, 19_600]),
-    ("heartbeat", [35, 10_500]),
-    ("release", [29, 10_200]),
-    ("check", [168, 29_900]),
+    ("acquire", [92, 27_400]),
+    ("heartbeat", [37, 18_000]),
+    ("release", [31, 17_600]),
+    ("check", [170, 29_300]),
 ];
 
 /// A server that runs only when the test drives it, so that it receives all calls of a round at once.

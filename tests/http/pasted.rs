@@ -160,7 +160,7 @@ async fn an_api_token_works_however_it_was_pasted() {
         let request = server
             .client
             .get(server.url("/products"))
-            .header("Authorization", value);
+            .header("Authorization", value.into_bytes());
         Answer::of(request)
     };
     for value in [

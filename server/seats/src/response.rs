@@ -66,6 +66,6 @@ fn leader_url(api: &Api) -> Option<HeaderValue> {
         if *url == ledger.node(cluster.me())?.api_url {
             return None;
         }
-        HeaderValue::from_str(url).ok()
+        HeaderValue::from_bytes(url.as_bytes()).ok()
     })
 }

@@ -2,6 +2,10 @@
 
 use std::time::Duration;
 
+use axum::http::header::CONNECTION;
+use axum::http::{Request, StatusCode};
+use axum::response::{IntoResponse, Response};
+
 /// The memory of an idle TLS connection, rounded up.
 const CONNECTION_BYTES: u64 = 32 << 10;
 
@@ -74,6 +78,16 @@ impl Default for ServeLimits {
 }
 
 impl ServeLimits {
+    /// The answer to a request whose headers are too large. hyper checks only incomplete headers, so it accepts up to
+    /// twice the limit if the rest arrives in one read.
+    pub(super) fn refuse_head<B>(&self, request: &Request<B>) -> Option<Response> {
+        let target = request.uri().path_and_query().map_or(0, |it| it.as_str().len());
+        let headers = request.headers().iter();
+        let bytes: usize = headers.map(|(name, value)| name.as_str().len() + value.len()).sum();
+        (target + bytes > self.head_bytes_max as usize)
+            .then(|| (StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE, [(CONNECTION, "close")]).into_response())
+    }
+
     /// Reduces the limits to what a node with this much memory can hold.
     #[must_use]
     pub fn within_memory(self, bytes: u64) -> Self {

@@ -311,7 +311,12 @@ impl Shared {
         let io = TokioIo::new(Watched::new(stream, &activity));
         let service = service_fn(|request: Request<Incoming>| {
             let answering = activity.request(&request);
-            let answer = self.routes.answer(with_peer(watched_body(request, &activity), from));
+            let answer = if let Some(refusal) = self.limits.refuse_head(&request) {
+                std::future::ready(refusal).left_future()
+            } else {
+                let request = with_peer(watched_body(request, &activity), from);
+                self.routes.answer(request).right_future()
+            };
             answer.map(|response| Ok::<_, Infallible>(response.map(|body| answering.sending(body))))
         });
         let mut connection = pin!(self.builder.serve_connection(io, service));

@@ -11,7 +11,7 @@ use super::logins::Visitor;
 use crate::state::PeopleApi;
 
 pub(super) fn redirect<const N: usize>(location: &str, cookies: [HeaderValue; N]) -> Result<Response, ApiError> {
-    let location = HeaderValue::try_from(location).map_err(ApiError::internal)?;
+    let location = HeaderValue::from_bytes(location.as_bytes()).map_err(ApiError::internal)?;
     let cookies = AppendHeaders(cookies.map(|cookie| (SET_COOKIE, cookie)));
     Ok((StatusCode::SEE_OTHER, [(LOCATION, location)], cookies).into_response())
 }
