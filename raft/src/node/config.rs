@@ -73,8 +73,8 @@ pub(super) fn engine(tuning: &Tuning) -> Result<Arc<Config>, String> {
         // its entries. Three equal values keep it constant.
         backoff: Some("200ms 200ms 200ms".to_owned()),
         enable_pre_vote: Some(true),
-        // By default, a restarted leader continues in its old term, even if it lost the unflushed end of its log. In
-        // the simulation, committed entries were lost with this setting.
+        // By default, a restarted leader campaigns at once. It waits like a follower instead, because the other nodes have
+        // usually elected a successor.
         enable_leader_restore: Some(false),
         ..Config::default()
     };

@@ -95,12 +95,12 @@ mod tests {
             leadership_transfer_from: Some(Vote::new_committed(4, 1)),
         };
         let request = postcard::to_vec(&Request::Vote(transfer.into())).unwrap();
-        assert_eq!(request, [1, 5, 2, 0, 1, 4, 9, 1]);
+        assert_eq!(request, [1, 5, 1, 2, 0, 1, 4, 9, 1]);
         for (answer, bytes) in [
             (Appended::All, &[0, 0][..]),
             (Appended::UpTo(Some(entry(9))), &[0, 1, 1, 4, 9]),
             (Appended::Conflict, &[0, 2]),
-            (Appended::HigherVote(Vote::new_committed(5, 2)), &[0, 3, 5, 2, 1]),
+            (Appended::HigherVote(Vote::new_committed(5, 2)), &[0, 3, 5, 1, 2, 1]),
         ] {
             assert_eq!(postcard::to_vec(&Answer::Append(answer)).unwrap(), bytes);
         }
