@@ -8,11 +8,10 @@ SHELL := /bin/bash
 
 include scripts/tools.mk
 
-# rustup would download the pinned compiler even if that release is the default under another name, such as `stable`.
-PINNED_RUST := $(shell sed -n 's/^channel = "\(.*\.\).*"/\1/p' rust-toolchain.toml)
-DEFAULT_TOOLCHAIN := $(shell cd / && rustup show active-toolchain 2> /dev/null | awk 'NR == 1 { print $$1 }')
-ifneq ($(and $(DEFAULT_TOOLCHAIN),$(findstring rustc $(PINNED_RUST),$(shell cd / && rustc --version 2> /dev/null))),)
-export RUSTUP_TOOLCHAIN := $(DEFAULT_TOOLCHAIN)
+# If the pinned compiler is missing, use the same release under another name, such as `stable`, instead of downloading it.
+OTHER_TOOLCHAIN := $(shell scripts/other-toolchain.sh)
+ifneq ($(OTHER_TOOLCHAIN),)
+export RUSTUP_TOOLCHAIN := $(OTHER_TOOLCHAIN)
 endif
 
 # CI builds each commit only once.
