@@ -90,7 +90,7 @@ may do more.")]
 Example:
   usher person disable ann@example.com")]
     Disable(Leaving),
-    /// Enable a disabled person
+    /// Enable a disabled person; the API tokens that their role covers work again
     #[command(after_help = "\
 Example:
   usher person enable ann@example.com")]
@@ -341,13 +341,18 @@ impl Noun {
 async fn stopping_tokens(client: &Client, person: &str, left: Option<Role>) -> Result<Consequence, CallError> {
     let mut consequence = Consequence::default();
     // A customer's people have no tokens, and their team admins may not list any.
-    if client.call(api::get_person(person)).await?.customer().is_some() {
+    let person = client.call(api::get_person(person)).await?;
+    if person.customer().is_some() {
         return Ok(consequence);
     }
     let call = api::list_tokens()
-        .with("stops_with", Some(person))
+        .with("stops_with", Some(person.id()))
         .with("new_role", left.and_then(Role::name));
-    let tokens = all_items(client, call).await?;
+    let tokens = match all_items(client, call).await {
+        // A node of 0.5.0 refuses the filter. That must not keep an owner from disabling a person during an upgrade.
+        Err(error) if error.code() == Some("INVALID_REQUEST") => return Ok(Consequence::unknown()),
+        tokens => tokens?,
+    };
     for token in &tokens {
         let (name, id, scope) = (token.name(), token.id(), token.scope());
         let used = token.used_at();

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::support::{Answer, TestServer, text};
+use crate::support::{Answer, TestServer, text, until};
 
 const ANN: &str = "/people/ann@example.com";
 
@@ -55,6 +55,11 @@ async fn tokens_stop_when_their_creator_is_demoted_disabled_or_removed() {
     expect_statuses(&server, &tokens, [401, 401, 401]).await;
     let stopped = names(&server, "", |it| it["stopped"] == true).await;
     assert_eq!(stopped, ["admin", "auditor", "operator"]);
+    until("the warning about a stopped token that was in use", async || {
+        let cluster = server.get("/cluster").await.expect(200).to_string();
+        cluster.contains("its creator lost access").then_some(())
+    })
+    .await;
 }
 
 #[tokio::test]
@@ -75,6 +80,7 @@ async fn the_tokens_that_would_stop_are_named_before_the_change() {
     let alone = server.get("/tokens?new_role=owner").await;
     assert_eq!(alone.problem(400, "INVALID_REQUEST")["errors"][0]["field"], "new_role");
 
+    server.patch(ANN, json!({"role": "operator"})).await.expect(200);
     let erase = json!({"person": "ann@example.com"});
     let preview = server.post("/personal-data/preview", erase.clone()).await.expect(200);
     assert!(preview["notes"].to_string().contains("operator"), "{preview}");

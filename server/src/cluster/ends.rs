@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use licensing::cluster::ApiToken;
+use licensing::id::ApiTokenId;
 use licensing::ledger::Ledger;
 use licensing::time::{At, Span};
 use raft::ClusterStatus;
@@ -106,34 +107,34 @@ fn of_nodes(kind: Kind, nodes: &[Certificates], until: impl Fn(&Certificates) ->
     by_date.into_iter().map(end).collect()
 }
 
-/// Lists the expiries of API tokens that are in use. A token that was created for 30 days or less is meant to expire,
-/// and is skipped. An expired token stays listed for 30 days. A token's name is left out, because it may name a person.
+/// Lists the ends of API tokens that are in use. A token that was created for 30 days or less is meant to expire, and is
+/// skipped. A token that has stopped with its creator ended at its last use. An ended token stays listed for 30 days. A
+/// token's name is left out, because it may name a person.
 fn of_tokens(ledger: &Ledger, now: At) -> Vec<End> {
     let end_of = |token: &ApiToken| {
-        let (end, used_at) = (token.expires_at?, ledger.token_use(token.id)?.used_at?);
-        let is_lasting =
-            token.revoked_at.is_none() && !is_stopped(token, ledger) && end.since(token.created_at) > WARNED_BEFORE;
+        let used_at = ledger.token_use(token.id)?.used_at?;
+        let is_lasting = token
+            .expires_at
+            .is_none_or(|end| end.since(token.created_at) > WARNED_BEFORE);
+        let (end, what) = if is_stopped(token, ledger) {
+            (used_at, "has stopped, because its creator lost access".to_owned())
+        } else {
+            (token.expires_at?, in_words(token.expires_at?, now))
+        };
         let is_in_use = ledger.at().since(used_at) <= IN_USE_FOR && ledger.at().since(end) < WARNED_BEFORE;
-        (is_lasting && is_in_use).then_some(end)
+        (token.revoked_at.is_none() && is_lasting && is_in_use).then_some((end, token.id, what))
     };
-    let mut tokens: Vec<_> = ledger
-        .api_tokens(None)
-        .filter_map(|it| Some((end_of(it)?, it)))
-        .collect();
-    tokens.sort_by_key(|(at, _)| *at);
-    let end = |(at, ApiToken { id, .. }): (At, &ApiToken)| {
+    let mut tokens: Vec<_> = ledger.api_tokens(None).filter_map(end_of).collect();
+    tokens.sort_by_key(|(at, ..)| *at);
+    let end = |(at, id, what): (At, ApiTokenId, String)| {
+        let remedy = "Find its name with `usher token list`, give its users a new one from `usher token create`";
+        let warning = format!("The API token {id} {what}. {remedy}, and then run `usher token revoke {id}`.");
         End {
-        kind: Kind::ApiToken,
-        at: Timestamp(at),
-        nodes: Vec::new(),
-        warning: (at.since(now) < WARNED_BEFORE).then(|| {
-            format!(
-                "The API token {id} {}. Find its name with `usher token list`, give its users a new one from `usher token \
-                 create`, and then run `usher token revoke {id}`.",
-                in_words(at, now)
-            )
-        }),
-    }
+            kind: Kind::ApiToken,
+            at: Timestamp(at),
+            nodes: Vec::new(),
+            warning: (at.since(now) < WARNED_BEFORE).then_some(warning),
+        }
     };
     tokens.into_iter().take(TOKENS_MAX).map(end).collect()
 }

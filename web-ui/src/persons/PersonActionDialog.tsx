@@ -43,7 +43,7 @@ const QUESTIONS: { [ask in Question]: { title: string; submit: string; done: str
     title: 'Enable',
     submit: 'Enable',
     done: 'Enabled:',
-    text: 'They can sign in again as before, and API tokens that they created work again. Old invitation links stay invalid.',
+    text: 'They get their access back as before, including any API tokens that their role covers. Old invitation links stay invalid.',
   },
   remove: {
     title: 'Remove',

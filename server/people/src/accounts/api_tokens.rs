@@ -188,7 +188,7 @@ pub(crate) struct NewToken {
 #[into_params(parameter_in = Query)]
 pub(crate) struct TokenQuery {
     /// Only the working tokens that stop if the person with this id or e-mail address is removed or disabled.
-    stops_with: Option<String>,
+    stops_with: Option<Handle>,
     /// With `stops_with`: only the tokens that stop if that person gets this role instead.
     #[param(inline)]
     new_role: Option<RoleName>,
