@@ -318,7 +318,10 @@ impl Noun {
             Verb::Update(update) => {
                 if update.reset_access || update.role.is_some() {
                     let left = update.role.filter(|_| !update.reset_access);
-                    let tokens = stopping_tokens(&client, &update.which.person, left).await?;
+                    let mut tokens = stopping_tokens(&client, &update.which.person, left).await?;
+                    if update.reset_access {
+                        tokens.gain("A reset revokes the person's API tokens permanently.");
+                    }
                     tokens.confirm(update.consent)?;
                 }
                 let mut body = json!({});
@@ -350,7 +353,10 @@ async fn stopping_tokens(client: &Client, person: &str, left: Option<Role>) -> R
         .with("new_role", left.and_then(Role::name));
     let tokens = match all_items(client, call).await {
         // A node of 0.5.0 refuses the filter. That must not keep an owner from disabling a person during an upgrade.
-        Err(error) if error.code() == Some("INVALID_REQUEST") => return Ok(Consequence::unknown()),
+        Err(error) if error.code() == Some("INVALID_REQUEST") => {
+            consequence.gain("This node is too old to stop the API tokens that the person created. Revoke them with `usher token revoke`.");
+            return Ok(consequence);
+        }
         tokens => tokens?,
     };
     for token in &tokens {
@@ -362,7 +368,7 @@ async fn stopping_tokens(client: &Client, person: &str, left: Option<Role>) -> R
         consequence.loss(format!("The API token {name} stops working ({id}, {scope}, {used})."));
     }
     if !tokens.is_empty() {
-        consequence.gain("If a program needs one, let another owner create a new token with `usher token create`.");
+        consequence.gain("If a program needs one, an owner who stays must first create a new token in the console.");
     }
     Ok(consequence)
 }

@@ -170,7 +170,7 @@ const KIND: Kind<Token> = Kind {
 
 /// The person on whom a token depends, and whether the token has stopped because of them.
 fn creator(item: &Token) -> Cell {
-    if item.stopped() != Some(true) {
+    if item.stopped() != Some(true) || item.revoked_at().exists() {
         return cell(item.creator_email());
     }
     let person = item.creator_email().unwrap_or_else(|| "a removed person".to_owned());

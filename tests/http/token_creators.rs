@@ -55,6 +55,9 @@ async fn tokens_stop_when_their_creator_is_demoted_disabled_or_removed() {
     expect_statuses(&server, &tokens, [401, 401, 401]).await;
     let stopped = names(&server, "", |it| it["stopped"] == true).await;
     assert_eq!(stopped, ["admin", "auditor", "operator"]);
+    let first = server.get("/me").await.expect(200);
+    let revoke = format!("/tokens/{}/revoke", text(&first["id"]));
+    server.post(&revoke, json!({})).await.problem(409, "CONFLICT");
     until("the warning about a stopped token that was in use", async || {
         let cluster = server.get("/cluster").await.expect(200).to_string();
         cluster.contains("its creator lost access").then_some(())

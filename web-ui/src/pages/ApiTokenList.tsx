@@ -57,7 +57,7 @@ export function Page() {
               ),
             },
             { label: 'Status', cell: stateOf },
-            { label: 'Creator', wrap: true, cell: creatorOf },
+            { label: 'Creator', cell: creatorOf },
             { label: 'Created', cell: ({ created_at }) => <RelativeTime time={created_at} /> },
             {
               label: 'Expires',

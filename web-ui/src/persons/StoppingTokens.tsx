@@ -10,7 +10,7 @@ import { RelativeTime } from '../ui/Time';
 export function useStoppingTokens(person: Person, losesAccess: boolean, role?: Role) {
   const enabled = usePermissions().administer && losesAccess && !isMemberRole(person.role);
   const { data, isFetching, isError } = useQuery({ ...queries.stoppingTokens(person.id, role), enabled });
-  return { tokens: (enabled && data) || [], isLoading: enabled && isFetching, isError: enabled && isError };
+  return { tokens: (enabled && data?.items) || [], isLoading: enabled && isFetching, isError: enabled && isError };
 }
 
 export function StoppingTokens({ tokens, isError }: ReturnType<typeof useStoppingTokens>) {
@@ -30,7 +30,7 @@ export function StoppingTokens({ tokens, isError }: ReturnType<typeof useStoppin
           {used_at && <RelativeTime time={used_at} />}
         </div>
       ))}
-      If a program needs one, let another owner create a new token for it first.
+      If a program needs one, an owner who stays must create a new token for it first.
     </Callout>
   );
 }

@@ -12,9 +12,10 @@ use licensing::version::Feature;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
-use usher_api::auth::api_token::{creator, is_stopped, stops_with};
+use usher_api::auth::api_token::{creator, has_ended, is_stopped, stops_with};
 use usher_api::auth::caller::{Caller, actor_text};
 use usher_api::auth::role::RoleName;
+use usher_api::http::code::Code;
 use usher_api::http::extract::{InPath, Json, MaybeJson, Query};
 use usher_api::http::id::{self, Id};
 use usher_api::http::page::{Limit, Page, list};
@@ -296,6 +297,15 @@ pub(crate) async fn get_token(
     view(&api, id).map(Resource::plain)
 }
 
+/// Whether this is the last admin token that works, beside stopped ones. The ledger keeps one admin token, but counts those
+/// too.
+fn leaves_only_stopped_admins(ledger: &Ledger, id: ApiTokenId) -> bool {
+    let is_admin = |token: &&ApiToken| Scope::of(token.scope) == Scope::Admin && !has_ended(token, ledger);
+    let admins = ledger.api_tokens(None).filter(is_admin);
+    let (stopped, working): (Vec<_>, Vec<_>) = admins.partition(|token| is_stopped(token, ledger));
+    !stopped.is_empty() && matches!(working[..], [last] if last.id == id)
+}
+
 /// Revoke an API token. Repeating the call changes nothing.
 #[utoipa::path(
     post, path = "/tokens/{id}/revoke", tag = "access",
@@ -310,6 +320,10 @@ pub(crate) async fn revoke_token(
     request: MaybeJson<Nothing>,
 ) -> Result<Resource<Token>, ApiError> {
     let id = named(&api, &text).await?;
+    if api.cluster().ledger(|ledger| leaves_only_stopped_admins(ledger, id)) {
+        let detail = "The other admin tokens have stopped, so this one cannot be revoked. Create another one first.";
+        return Err(ApiError::new(Code::Conflict, detail));
+    }
     caller
         .change(&api, &request.bytes, Command::RevokeApiToken { id })
         .await?;
