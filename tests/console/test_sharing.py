@@ -32,6 +32,8 @@ def test_an_admin_reserves_cores_for_a_group_tries_a_request_and_sees_the_queue(
     tab.dialog.get_by_placeholder("ann").fill("Ann")
     tab.page.keyboard.press("Enter")
     tab.confirm("Add the group")
+    # A dialog keeps the rules that the page shows when it opens.
+    tab.row(re.compile("^cfd")).wait_for()
 
     tab.press("Add a rule")
     amount = tab.dialog.get_by_label("How many")
@@ -44,6 +46,7 @@ def test_an_admin_reserves_cores_for_a_group_tries_a_request_and_sees_the_queue(
     amount.fill("16")
     inspect(tab, "rule-form")
     tab.confirm("Add the rule")
+    tab.row(re.compile("Reserve 16 cores")).wait_for()
 
     tab.press("Add a rule")
     tab.pick("Effect", "Deny")
