@@ -1,12 +1,14 @@
+import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../api/client';
-import type { Rules } from '../api/sharing';
+import { type Rules, sharing } from '../api/sharing';
 import { useSave } from '../api/useSave';
 
 type RulesChange = Partial<Omit<Rules, 'version' | 'warnings'>>;
 
 /** Saves a change of `base`. It fails with a conflict if another person has changed the rules since. */
 export function useSaveRules(license: string, base: Rules, onDone?: () => void) {
+  const client = useQueryClient();
   return useSave({
     send: async (change: RulesChange, header) => {
       const { version, warnings: _, ...rest } = base;
@@ -22,7 +24,11 @@ export function useSaveRules(license: string, base: Rules, onDone?: () => void) 
       return answer.error?.errors?.some(({ field }) => field === 'combine') ? put({}) : answer;
     },
     successMessage: () => 'The rules were saved. They apply to new requests.',
-    onDone,
+    onDone: (saved) => {
+      // The next dialog may open before the page has read the rules again.
+      client.setQueryData(sharing.rules(license).queryKey, saved);
+      onDone?.();
+    },
   });
 }
 
