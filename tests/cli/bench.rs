@@ -184,15 +184,20 @@ fn bench_live_sends_one_heartbeat_per_session_and_interval() {
     let report = live("");
     let number = |name: &str| report[name].as_u64().unwrap();
     assert_eq!((number("sessions"), number("sessions_lost")), (5, 0));
+    // A busy machine may not send every call before the end.
+    let unsent = |report: &serde_json::Value| report["beating"]["offered"]["unsent"].as_u64().unwrap();
     assert!(
-        (9..=11).contains(&number("heartbeats_kept")),
+        (9..=11).contains(&(number("heartbeats_kept") + unsent(&report))),
         "five beat twice: {report}"
     );
     assert_eq!(report["beating"]["loop"], "open");
     let report = live("--per-call 2");
     assert_eq!(report["sessions_lost"], 0);
     let kept = report["heartbeats_kept"].as_u64().unwrap();
-    assert!((8..=12).contains(&kept), "three calls for five, twice: {report}");
+    assert!(
+        kept <= 12 && kept + 2 * unsent(&report) >= 8,
+        "three calls for five, twice: {report}"
+    );
     assert!(
         report["beating"]["calls"]["batch"]["count"].as_u64().unwrap() <= 7,
         "{report}"

@@ -192,9 +192,11 @@ fn is_snapshot(name: &str) -> bool {
 
 /// Creates and sends every kind of secret, valid and invalid.
 async fn use_every_call(server: &TestServer) -> Secrets {
-    let sold = server
-        .sell(json!({"seats": 2, "ttl_seconds": 2, "heartbeat_seconds": 1}))
-        .await;
+    let sold = server.sell(json!({"seats": 2, "heartbeat_seconds": 1})).await;
+    let set_ttl = async |seconds: u32| {
+        let change = json!({"ttl_seconds": seconds});
+        server.patch("/plans/coditect:pro", change).await.expect(200);
+    };
     let hardware = "canary-hardware-fingerprint-8b5e";
     let stranger = pasted::LicenseKey::new("CODITECT", [0x5c; 16]).reveal().to_owned();
     let jwt = "canaryheader.canarypayload.canarysignature";
@@ -251,6 +253,7 @@ async fn use_every_call(server: &TestServer) -> Secrets {
     let rotated = text(&rotated["license_key"]);
     server.release(&session).await.expect(200);
     // Let a session expire, and write enough entries to trigger a snapshot while some entries stay in the log.
+    set_ttl(2).await;
     let seat = server.acquire(&rotated, hardware).await.expect(200);
     let (expired, path) = (
         text(&seat["session_id"]),
@@ -262,6 +265,7 @@ async fn use_every_call(server: &TestServer) -> Secrets {
     })
     .await;
     server.heartbeat(&expired).await.problem(410, "SESSION_EXPIRED");
+    set_ttl(360).await;
     let last = json!({"license_key": rotated, "hardware_id": hardware, "client": {"hostname": HOSTNAME}});
     server.public("POST", "/licenses/acquire", &last).await.expect(200);
     tokio::time::sleep(Duration::from_millis(1_200)).await;

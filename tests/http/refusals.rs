@@ -465,12 +465,12 @@ async fn refusal_names_the_refused_computer_and_holders_that_have_since_released
 async fn offline_apps_are_listed_with_their_computers() {
     let (server, clock) = with_clock().await;
     let sold = server
-        .sell(json!({"seats": 2, "ttl_seconds": 4, "heartbeat_seconds": 1}))
+        .sell(json!({"seats": 2, "ttl_seconds": 60, "heartbeat_seconds": 1}))
         .await;
     for host in ["first", "second"] {
         ask(&server, &sold.key, host).await.expect(200);
     }
-    server.pass(&clock, Span::from_secs(6)).await;
+    server.pass(&clock, Span::from_secs(62)).await;
     let path = format!("/licenses/{}/ghosts?limit=1", sold.license);
     let one = server.get(&path).await.expect(200);
     let other = server
