@@ -36,15 +36,15 @@ TOLERANCE = 0.04
 FEW, SOME = 1, 200
 # The place of a new entry in an index depends on hashes with a random key, so these copies are a separate count.
 MOVED, MOVED_TOLERANCE = "moved bytes in indexes", 0.2
-INDEX = re.compile(r"packed::Packed|by_hash::|session_index::|activation::state::Index::")
+INDEX = re.compile(r"packed::Packed|by_hash::|session_index::|activation::state::Index>::")
 
 # Makes `prctl` fail. Otherwise rustix uses it to find the kernel's clock code (the vDSO), which valgrind has unmapped.
 WITHOUT_PRCTL = ["strace", "-Df", "--output=/dev/null", "--seccomp-bpf", "--trace=prctl", "--inject=prctl:error=EINVAL"]
 
-APPLY = "licensing::ledger::Ledger::apply"
+APPLY = "<licensing::ledger::Ledger>::apply"
 # Checkpoints and the entries of ticks copy more on a slower machine.
 TIMED = re.compile(r"redb::|storage::(checkpoint|log)::|openraft::core::raft_core::|openraft_rt_tokio::")
-COMMIT = "redb::transactions::WriteTransaction::commit"
+COMMIT = "<redb::transactions::WriteTransaction>::commit"
 # Generic library functions. Their copies are attributed to their callers.
 GENERAL = re.compile(r"[<&]*(core|alloc|std)::|[^:]*$")
 

@@ -8,7 +8,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
 
-ALLOCATOR = re.compile(r"mi_(malloc|zalloc|realloc)_aligned")
+ALLOCATOR = re.compile(r"mi_w?(malloc|zalloc|realloc)(_small|_aligned)?")
 
 
 @dataclass
