@@ -59,6 +59,7 @@ EXPECTED = [
     Expected("does not match the role", "*_person", "customer", "member-admin and member belong to"),
     Expected("does not match the scope", "create_token", "customer", "member-admin and member belong to"),
     Expected("does not match the scope", "create_token", "shop", ""),
+    Expected("needs a person", "list_tokens", "new_role", "^only with stops_with"),
     Expected("does not match `ended`", "state_sale", "*", "^missing; only a statement"),
     Expected("no name of a shop or sale", "state_sale", "*", "^expected 1 to (16 of|100 visible)|not valid UTF-8"),
     Expected("does not match the plan", "state_sale", "plan", "^a trial cannot be sold"),
