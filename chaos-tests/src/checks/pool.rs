@@ -45,6 +45,8 @@ pub struct SeenPlace {
     /// `None` if the ticket was not found.
     pub position: Option<u64>,
     pub is_ready: bool,
+    /// Whether the client had given up an earlier try of this poll.
+    pub is_repeated: bool,
 }
 
 /// What the clients of a pool saw.
@@ -114,9 +116,19 @@ pub fn pool(seen: &PoolHistory, terms: &PoolTerms) -> Vec<String> {
 
 /// Finds two answers between which a ticket moved back or ended, although its client kept it alive. After the last
 /// answer the ticket may have been granted, so its end proves nothing.
-fn lost_place<'a>(places: &'a [SeenPlace], terms: &PoolTerms) -> Option<&'a [SeenPlace]> {
+///
+/// A node may notice late that a poll was given up. It then skips the ticket, and polls do not find it until its client
+/// repeats the acquire. The ticket must still not have moved back.
+fn lost_place(places: &[SeenPlace], terms: &PoolTerms) -> Option<[SeenPlace; 2]> {
     let waited = places.iter().rposition(|place| place.position.is_some())?;
-    places[..=waited].windows(2).find(|pair| {
+    let (mut judged, mut may_be_skipped) = (Vec::new(), false);
+    for place in &places[..=waited] {
+        may_be_skipped |= place.is_repeated;
+        if place.position.is_some() || !std::mem::take(&mut may_be_skipped) {
+            judged.push(*place);
+        }
+    }
+    judged.array_windows().copied().find(|pair: &[SeenPlace; 2]| {
         let is_kept = pair[1].answered < pair[0].begun + terms.ticket_lives;
         let is_behind = |before| pair[1].position.is_none_or(|after| after > before);
         is_kept && pair[0].position.is_some_and(is_behind)
@@ -204,6 +216,7 @@ mod tests {
             answered: begun + 1,
             position,
             is_ready: false,
+            is_repeated: false,
         };
         let waits = [place(0, Some(1)), place(30, Some(1))];
         let overtakes =
@@ -215,12 +228,15 @@ mod tests {
 
     #[test]
     fn checker_detects_a_polled_ticket_that_loses_its_place_in_the_queue() {
+        // The start of a poll whose first try was given up.
+        const REPEATED: Us = 5;
         let alarms = |answers: &[(Us, Option<u64>)]| {
             let places = answers.iter().map(|&(begun, position)| SeenPlace {
                 begun,
                 answered: begun + 1,
                 position,
                 is_ready: false,
+                is_repeated: begun == REPEATED,
             });
             let places = [("a".to_owned(), places.collect())].into();
             invariants(&PoolHistory {
@@ -233,5 +249,7 @@ mod tests {
         assert_eq!(alarms(&[(0, Some(1)), (10, Some(2))]), 1);
         assert_eq!(alarms(&[(0, Some(1)), (10, None), (20, Some(1))]), 1);
         assert_eq!(alarms(&[(0, Some(1)), (100, None), (110, Some(3))]), 0);
+        assert_eq!(alarms(&[(REPEATED, Some(1)), (10, None), (20, Some(1))]), 0);
+        assert_eq!(alarms(&[(REPEATED, Some(1)), (10, None), (20, Some(2))]), 1);
     }
 }

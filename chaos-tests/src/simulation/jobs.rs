@@ -163,7 +163,7 @@ impl Jobs {
                 return Ok(Some(session.to_owned()));
             }
             match answer["code"].as_str() {
-                None => self.record_place(holder, begun, &answer),
+                None => self.record_place(holder, begun, false, &answer),
                 Some("SEAT_LIMIT_REACHED" | "UNIT_LIMIT_REACHED" | "RULE_LIMIT_REACHED" | "SESSION_EXPIRED") => {
                     self.world.count("jobs refused");
                     return Ok(None);
@@ -188,6 +188,7 @@ impl Jobs {
     /// Waits until the ticket is ready or gone. Returns `false` if the job gives up.
     async fn wait(&self, holder: &str, ticket: &Value, goes_on: &impl Fn() -> bool) -> bool {
         while goes_on() && self.world.below(30) > 0 {
+            let first_try = now();
             let (begun, answer) = self
                 .call(
                     None,
@@ -197,7 +198,7 @@ impl Jobs {
                     &json!({"ticket": ticket, "seconds": 1}),
                 )
                 .await;
-            self.record_place(holder, begun, &answer);
+            self.record_place(holder, begun, begun > first_try, &answer);
             if answer["ready"] != false {
                 return true;
             }
@@ -205,12 +206,13 @@ impl Jobs {
         false
     }
 
-    fn record_place(&self, holder: &str, begun: Us, answer: &Value) {
+    fn record_place(&self, holder: &str, begun: Us, is_repeated: bool, answer: &Value) {
         let place = SeenPlace {
             begun,
             answered: now(),
             position: answer["position"].as_u64(),
             is_ready: answer["ready"] == true,
+            is_repeated,
         };
         self.seen
             .borrow_mut()
