@@ -43,7 +43,7 @@ SLOTS ?=
 CHANGED_SINCE ?=
 # The Rust tests of `make rust`, as a filter of nextest.
 FILTER ?=
-PROPERTY_TESTS := package(licensing)
+PROPERTY_TESTS := package(ledger)
 COMMIT_SEED = $(shell printf %d 0x$$(git rev-parse --short=8 HEAD | head -c 8))
 
 WORKSPACES := . sdk bench/peers

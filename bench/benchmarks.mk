@@ -39,7 +39,7 @@ bench-steps: root-user debian/perf measured-binary ## Count the system calls, wa
 
 bench-counts: debian/valgrind measured-binary ## Count the instructions, allocations and copies of each seat call: RECORD=1 BEFORE=path of another build TOP=n
 	$(PYTHON) bench/counts.py $(MEASURED) $(if $(RECORD),--record) $(call options,before=BEFORE top=TOP)
-	cargo test --locked --quiet -p licensing --test ledger counts
+	cargo test --locked --quiet -p ledger --test ledger counts
 
 bench-permits: measured-binary ## Measure checks of permits with a million activations: COUNT=n
 	$(PYTHON) bench/permits.py $(MEASURED) $(COUNT)
@@ -65,7 +65,7 @@ bench-flood: measured-binary ## Flood three nodes with one customer's keys: FLOO
 	$(PYTHON) bench/flood.py $(MEASURED) --seconds $(FLOOD_SECONDS) $(if $(OUT),--out $(OUT))
 
 bench-heaviest: measured-binary ## Repeat a customer's heaviest calls on a node with 400 MB and a disk of 1 GB; needs root: BINARY=path ONLY=name
-	cargo run --locked --quiet --profile dist -p licensing --example ledger_speed holds
+	cargo run --locked --quiet --profile dist -p ledger --example ledger_speed holds
 	@mkdir -p $(TARGET)/small-disk
 	unshare --mount sh -c 'mount -t tmpfs -o size=1000m usher $(TARGET)/small-disk && TMPDIR=$(TARGET)/small-disk \
 		$(PYTHON) bench/heaviest.py $(MEASURED) $(if $(ONLY),--only $(ONLY))'

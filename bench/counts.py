@@ -41,7 +41,7 @@ INDEX = re.compile(r"packed::Packed|by_hash::|session_index::|activation::state:
 # Makes `prctl` fail. Otherwise rustix uses it to find the kernel's clock code (the vDSO), which valgrind has unmapped.
 WITHOUT_PRCTL = ["strace", "-Df", "--output=/dev/null", "--seccomp-bpf", "--trace=prctl", "--inject=prctl:error=EINVAL"]
 
-APPLY = "<licensing::ledger::Ledger>::apply"
+APPLY = "<ledger::Ledger>::apply"
 # Checkpoints and the entries of ticks copy more on a slower machine.
 TIMED = re.compile(r"redb::|storage::(checkpoint|log)::|openraft::core::raft_core::|openraft_rt_tokio::")
 COMMIT = "<redb::transactions::WriteTransaction>::commit"

@@ -25,7 +25,7 @@ LEDGER_TESTS = [
     "the_invariants_hold_while_dates_pass",
     "meters::simulation",
 ]
-SWITCH_FILE = "licensing/src/lib.rs"
+SWITCH_FILE = "ledger/src/lib.rs"
 SWITCH = """
 /// Whether the bug of this name is enabled. Only copies of the sources with planted bugs have this function.
 pub fn planted(name: &str) -> bool {
@@ -40,7 +40,7 @@ def build(target: pathlib.Path, tree: pathlib.Path) -> pathlib.Path:
     # The debug assertions of the ledger and of openraft would stop a node before clients notice the bug. They are off,
     # so that the checkers have to find it.
     unasserted = [
-        f"--config=profile.simulation.package.{package}.debug-assertions=false" for package in ("licensing", "openraft")
+        f"--config=profile.simulation.package.{package}.debug-assertions=false" for package in ("ledger", "openraft")
     ]
     arguments = ["--profile", "simulation", *unasserted, "--package", "chaos-tests", "--bin", "simulate"]
     print("building the sources with all bugs in them …", file=sys.stderr)
@@ -68,7 +68,7 @@ def run(simulate: pathlib.Path, bug: str | None, seeds: int, jobs: int, *flags: 
 
 
 def build_ledger_tests(target: pathlib.Path, tree: pathlib.Path) -> pathlib.Path:
-    arguments = ["--quiet", "--no-run", "--package=licensing", "--test=ledger"]
+    arguments = ["--quiet", "--no-run", "--package=ledger", "--test=ledger"]
     command = ["cargo", "test", *arguments, "--message-format=json-render-diagnostics"]
     # Use a separate target folder. Otherwise cargo would later mistake this build for an up-to-date one without bugs.
     environment = cargo_environment(target / "planted/ledger")

@@ -17,7 +17,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 use openraft::entry::RaftEntry;
 use openraft::raft::AppendEntriesRequest;
 use tokio::sync::Notify;
@@ -161,9 +161,9 @@ pub(crate) fn when_due(appends: impl Stream<Item = Append> + Unpin, pace: Arc<Pa
 #[cfg(test)]
 mod tests {
     use futures::FutureExt;
-    use licensing::command::{Command, Proposal};
-    use licensing::id::{FingerprintHash, HolderKey, LicenseId, SessionHash};
-    use licensing::seat::Acquire;
+    use ledger::command::{Command, Proposal};
+    use ledger::id::{FingerprintHash, HolderKey, LicenseId, SessionHash};
+    use ledger::seat::Acquire;
     use storage::MemoryDisk;
 
     use super::*;

@@ -5,7 +5,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 use storage::checkpoint::{Segment, StateFile};
 use tokio::time::{Instant, sleep};
 

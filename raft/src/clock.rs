@@ -10,7 +10,7 @@
 //! date of the cluster's certificate if a majority of wall clocks has reached it, or an owner's confirmation. Until then,
 //! the clock continues from where it was.
 
-use licensing::time::{At, SESSION_TIME_STEP_MAX, SessionTime, Span};
+use ledger::time::{At, SESSION_TIME_STEP_MAX, SessionTime, Span};
 
 /// The slew rate: the clock runs faster or slower by at most one part in this many.
 const SLEW_ONE_IN: u64 = 1_000;
@@ -211,8 +211,8 @@ impl ClusterClock {
 
 #[cfg(test)]
 mod tests {
-    use licensing::command::{Command, Entry, Proposal};
-    use licensing::ledger::Ledger;
+    use ledger::Ledger;
+    use ledger::command::{Command, Entry, Proposal};
     use proptest::prelude::*;
 
     use super::*;

@@ -7,8 +7,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::digest::Digest;
-use licensing::id::NodeId;
+use ledger::digest::Digest;
+use ledger::id::NodeId;
 use tokio::time::Instant;
 
 use crate::fence::Exclusion;
@@ -115,9 +115,9 @@ fn verdict(ours: &[(u64, Digest)], heard: &[(NodeId, Vec<(u64, Digest)>)], nodes
 #[cfg(test)]
 mod tests {
     use super::*;
-    use licensing::command::{Command, Entry, Proposal};
-    use licensing::ledger::Ledger;
-    use licensing::time::At;
+    use ledger::Ledger;
+    use ledger::command::{Command, Entry, Proposal};
+    use ledger::time::At;
 
     fn digest_of(ticks: u64) -> Digest {
         let mut ledger = Ledger::new();

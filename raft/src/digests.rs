@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use licensing::digest::Digest;
+use ledger::digest::Digest;
 
 /// Digests are stored for entries whose index is a multiple of this.
 const DIGEST_EVERY: u64 = 64;

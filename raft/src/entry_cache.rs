@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use licensing::command::{Command, Proposal};
-use licensing::id::SessionNo;
+use ledger::command::{Command, Proposal};
+use ledger::id::SessionNo;
 use openraft::EntryPayload;
 use openraft::entry::RaftEntry;
 
@@ -116,8 +116,8 @@ impl EntryCache {
 mod tests {
     use std::sync::Arc;
 
-    use licensing::command::Entry;
-    use licensing::time::At;
+    use ledger::command::Entry;
+    use ledger::time::At;
     use openraft::RaftLogReader;
     use openraft::storage::RaftLogStorageExt;
     use storage::MemoryDisk;

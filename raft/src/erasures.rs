@@ -2,9 +2,9 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use licensing::id::Seq;
-use licensing::ledger::Ledger;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::id::Seq;
+use ledger::time::Span;
 use tokio::sync::watch;
 
 /// After a start, a node does not know whether it purged its log after the last erasure. If the erasure is older than

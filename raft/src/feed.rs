@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use licensing::ledger::Changes;
-use licensing::row::Row;
-use licensing::seat::{EndedSession, Session};
+use ledger::Changes;
+use ledger::row::Row;
+use ledger::seat::{EndedSession, Session};
 use tokio::sync::broadcast;
 
 /// How many checkpoints a subscriber may be behind.

@@ -27,7 +27,7 @@ pub(crate) async fn read<T: DeserializeOwned>(from: &mut (impl AsyncRead + Unpin
     if bytes.len() < length {
         return Err(io::ErrorKind::UnexpectedEof.into());
     }
-    licensing::encoding::decode(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
+    ledger::encoding::decode(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
 /// Writes one frame and flushes it.

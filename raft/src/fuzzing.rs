@@ -5,10 +5,10 @@ use std::io;
 use std::sync::Arc;
 
 use futures::FutureExt;
-use licensing::command::{Command, Entry, Proposal};
-use licensing::digest::Digest;
-use licensing::id::{ClusterId, JoinTokenId, NodeId, SecretHash};
-use licensing::time::At;
+use ledger::command::{Command, Entry, Proposal};
+use ledger::digest::Digest;
+use ledger::id::{ClusterId, JoinTokenId, NodeId, SecretHash};
+use ledger::time::At;
 use openraft::raft::{AppendEntriesRequest, SnapshotResponse, VoteRequest, VoteResponse};
 use openraft::{EntryPayload, alias};
 use serde::Serialize;

@@ -6,7 +6,7 @@
 
 use std::fmt;
 
-use licensing::id::{ClusterId, NodeId, SecretHash, encode_base32};
+use ledger::id::{ClusterId, NodeId, SecretHash, encode_base32};
 use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose,
     PKCS_ECDSA_P256_SHA256, PublicKeyData, SignatureAlgorithm, date_time_ymd,

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 use tokio::time::{Instant, sleep, timeout_at};
 
 use crate::fence::standing::Standing;

@@ -5,11 +5,11 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::cluster::NewNode;
-use licensing::command::{Command, Proposal};
-use licensing::id::{ClusterId, JoinTokenId, NodeId, SecretHash, decode_base32, encode_base32};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
+use ledger::Ledger;
+use ledger::cluster::NewNode;
+use ledger::command::{Command, Proposal};
+use ledger::id::{ClusterId, JoinTokenId, NodeId, SecretHash, decode_base32, encode_base32};
+use ledger::outcome::Outcome;
 use sha2::{Digest, Sha256};
 use tokio::time::{Instant, sleep, timeout_at};
 
@@ -353,7 +353,7 @@ mod tests {
             secret: join_secret_hash(&token.secret),
             expires_at: node
                 .cluster()
-                .ledger(|ledger| ledger.at().after(licensing::time::Span::from_secs(60))),
+                .ledger(|ledger| ledger.at().after(ledger::time::Span::from_secs(60))),
         };
         let proposal = Proposal::by_system(command);
         node.cluster().propose(proposal).await.unwrap();
@@ -411,6 +411,6 @@ mod tests {
         let Ok(JoinReply::Refused(why)) = answer else {
             panic!("it is refused");
         };
-        assert_eq!(Some(why), supports.refusal(licensing::version::ClusterVersion::NEWEST));
+        assert_eq!(Some(why), supports.refusal(ledger::version::ClusterVersion::NEWEST));
     }
 }

@@ -4,12 +4,12 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::join;
-use licensing::command::{Command, Entry, Proposal};
-use licensing::id::NodeId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Applied;
-use licensing::time::{At, SessionTime};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::{Command, Entry, Proposal};
+use ledger::id::NodeId;
+use ledger::outcome::Applied;
+use ledger::time::{At, SessionTime};
+use ledger::version::Feature;
 use openraft::ServerState;
 use openraft::rt::WatchReceiver;
 use tokio::sync::watch;

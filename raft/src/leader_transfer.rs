@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 use openraft::rt::WatchReceiver;
 use tokio::time::timeout;
 

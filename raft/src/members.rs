@@ -15,8 +15,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::command::{Command, Proposal};
-use licensing::id::NodeId;
+use ledger::command::{Command, Proposal};
+use ledger::id::NodeId;
 use openraft::impls::BasicNode;
 use openraft::rt::WatchReceiver;
 use openraft::{ChangeMembers, ServerState};
@@ -263,7 +263,7 @@ fn look(raft: &Raft, machine: &Machine, peers: &Peers, handed_over_in: Option<u6
 }
 
 impl Listed {
-    fn of(node: &licensing::cluster::Node) -> Self {
+    fn of(node: &ledger::cluster::Node) -> Self {
         Self {
             removed: node.removed_at.is_some(),
             replaces: node.replaces.map(NodeId::get),

@@ -4,8 +4,8 @@
 //! while their heartbeats wait behind the others. Every node tracks the pause separately, so that it continues if
 //! another node becomes the leader.
 
-use licensing::ledger::Ledger;
-use licensing::time::{At, SessionTime, Span};
+use ledger::Ledger;
+use ledger::time::{At, SessionTime, Span};
 
 /// The shortest time without new entries that counts as an outage. A shorter gap delays only few heartbeats.
 const OUTAGE_MIN_MS: u64 = 10_000;

@@ -14,9 +14,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
-use licensing::id::{ClusterId, NodeId};
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::id::{ClusterId, NodeId};
+use ledger::time::At;
 use openraft::RaftMetrics;
 use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, timeout_at};

@@ -10,12 +10,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
-use licensing::id::{NodeId, Seq, SessionNo};
-use licensing::outcome::{Allowance, Applied, Outcome, Rejection};
-use licensing::seat::{Acquirer, Detail};
-use licensing::time::At;
+use ledger::actor::Actor;
+use ledger::command::{Command, Proposal};
+use ledger::id::{NodeId, Seq, SessionNo};
+use ledger::outcome::{Allowance, Applied, Outcome, Rejection};
+use ledger::seat::{Acquirer, Detail};
+use ledger::time::At;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, sleep_until, timeout_at};

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, sleep, timeout};
 

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 use openraft::ReadPolicy;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep, timeout_at};

@@ -8,8 +8,8 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::id::NodeId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::NodeId;
 use openraft::ReadPolicy;
 use openraft::rt::WatchReceiver;
 use storage::snapshot::Incoming;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use licensing::id::NodeId;
-use licensing::time::At;
+use ledger::id::NodeId;
+use ledger::time::At;
 use openraft::RaftMetrics;
 
 use crate::clock::majority_ms;
@@ -92,7 +92,7 @@ impl ClusterStatus {
             system_time: member_list.system_time(peers),
             member_list,
             suspects: peers.fence.suspects(),
-            at: machine.ledger(licensing::ledger::Ledger::at),
+            at: machine.ledger(ledger::Ledger::at),
             proposals_waiting,
             heartbeats_waiting,
             log,

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
-use licensing::cluster::{BeginEpoch, Epoch, EpochCause, FirstNode};
-use licensing::command::{Command, Entry, Proposal};
-use licensing::id::{ClusterId, EpochId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::cluster::{BeginEpoch, Epoch, EpochCause, FirstNode};
+use ledger::command::{Command, Entry, Proposal};
+use ledger::id::{ClusterId, EpochId};
+use ledger::outcome::Outcome;
+use ledger::time::At;
+use ledger::version::Feature;
 use openraft::alias::CommittedLeaderIdOf;
 use openraft::entry::RaftEntry;
 use openraft::impls::BasicNode;
@@ -220,8 +220,8 @@ fn first_entry(ledger: &Ledger, new: NewEpoch) -> Entry {
 
 #[cfg(test)]
 mod tests {
-    use licensing::cluster::NewNode;
-    use licensing::id::{NodeId, SecretHash};
+    use ledger::cluster::NewNode;
+    use ledger::id::{NodeId, SecretHash};
     use storage::faulty::{FaultyDisk, PowerLoss};
     use storage::{StoreId, marker_files};
 

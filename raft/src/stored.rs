@@ -12,7 +12,7 @@ pub(crate) fn encode<T: Serialize>(value: &T) -> Vec<u8> {
 
 /// Decodes a value; `what` names it in the error.
 pub(crate) fn decode<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> io::Result<T> {
-    licensing::encoding::decode(bytes)
+    ledger::encoding::decode(bytes)
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, format!("{what} cannot be read: {error}")))
 }
 

@@ -1,6 +1,6 @@
 //! How nodes of different releases exchange which cluster versions they support.
 
-use licensing::version::ClusterVersion;
+use ledger::version::ClusterVersion;
 use serde::{Deserialize, Deserializer, Serialize};
 
 /// The newest cluster version that a node supports.
@@ -43,7 +43,7 @@ impl<'de> Deserialize<'de> for SupportedVersion {
 #[cfg(test)]
 mod tests {
     use futures::FutureExt;
-    use licensing::id::{ClusterId, NodeId};
+    use ledger::id::{ClusterId, NodeId};
 
     use super::*;
     use crate::frame;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use licensing::id::TicketNo;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::TicketNo;
 use tokio::sync::watch;
 
 /// The tickets that callers on this node wait for. Dropping a ticket's sender wakes them.

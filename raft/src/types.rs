@@ -3,8 +3,8 @@
 use std::fmt;
 use std::sync::Arc;
 
-use licensing::command::Entry;
-use licensing::outcome::Applied;
+use ledger::command::Entry;
+use ledger::outcome::Applied;
 use openraft::alias;
 use serde::{Deserialize, Serialize};
 

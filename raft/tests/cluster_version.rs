@@ -5,12 +5,12 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::cluster::NewNode;
-use licensing::command::{Command, Proposal};
-use licensing::id::ClusterId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::version::ClusterVersion;
+use ledger::Ledger;
+use ledger::cluster::NewNode;
+use ledger::command::{Command, Proposal};
+use ledger::id::ClusterId;
+use ledger::outcome::Outcome;
+use ledger::version::ClusterVersion;
 use raft::platform::Platform;
 use raft::{Identity, Node, NodeConfig, Tuning};
 use storage::{Directory, Error};
@@ -78,7 +78,7 @@ async fn a_new_cluster_starts_at_the_newest_version() {
         .map(|record| {
             format!(
                 "{:?}",
-                licensing::audit::AuditLeaf::decode(&record.leaf).unwrap().content()
+                ledger::audit::AuditLeaf::decode(&record.leaf).unwrap().content()
             )
         })
         .collect();

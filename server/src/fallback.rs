@@ -3,8 +3,8 @@
 use axum::extract::{Request, State};
 use axum::http::{Method, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
-use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
+use ledger::Ledger;
+use ledger::version::ClusterVersion;
 use usher_api::Api;
 use usher_api::http::extract::echo;
 use usher_api::http::problem::ApiError;

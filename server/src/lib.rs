@@ -1,6 +1,6 @@
 //! The server of usher: it assembles a node from the crates below this folder.
 //!
-//! It must never decide about seats: the crate `licensing` does that, and the crate `raft` replicates the decisions.
+//! It must never decide about seats: the crate `ledger` does that, and the crate `raft` replicates the decisions.
 //!
 //! Reading order: [`server`] starts a node, and [`routes`] joins the subjects of its API. [`cluster`] has the calls about
 //! nodes, [`ops`] the probes and metrics, and `console` the web UI.

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use anyhow::{Result, ensure};
-use licensing::cluster::{Epoch, EpochCause, FirstNode, Node};
-use licensing::id::EpochId;
-use licensing::time::At;
+use ledger::cluster::{Epoch, EpochCause, FirstNode, Node};
+use ledger::id::EpochId;
+use ledger::time::At;
 use raft::platform::Platform;
 use raft::{Exclusion, Identity, NewEpoch, STEP_UNPROVEN_MAX, StoppedNode};
 use storage::marker_files;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use anyhow::{Context, anyhow};
 use clap::Args;
-use licensing::id::NodeId;
-use licensing::outcome::{Kind, Rejection};
+use ledger::id::NodeId;
+use ledger::outcome::{Kind, Rejection};
 use raft::platform::Platform;
 use raft::{JoinError, JoinToken, Joiner};
 use serde_json::json;

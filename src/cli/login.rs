@@ -15,7 +15,7 @@ use anyhow::{Context, anyhow};
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use clap::Args;
-use licensing::id::encode_base32;
+use ledger::id::encode_base32;
 use raft::platform::{Entropy, SystemEntropy};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};

@@ -1,8 +1,8 @@
 //! The flags for the meters of a plan.
 
 use clap::Args;
-use licensing::meter::{AMOUNT_MAX, METER_NAME_FORM};
-use licensing::sharing::is_simple_name;
+use ledger::meter::{AMOUNT_MAX, METER_NAME_FORM};
+use ledger::sharing::is_simple_name;
 use serde_json::{Value, json};
 
 use super::Answered;

@@ -1,7 +1,7 @@
 //! `usher plan`: manages plans, the tiers of a product.
 
 use clap::{Args, Subcommand};
-use licensing::catalogue::PlanSettings;
+use ledger::catalogue::PlanSettings;
 use serde_json::{Value, json};
 
 use super::Answered;

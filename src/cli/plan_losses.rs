@@ -1,6 +1,6 @@
 //! What a change of a plan takes from its licenses. `usher plan update` shows that before it acts.
 
-use licensing::loan::DAYS_ENTITLEMENT;
+use ledger::loan::DAYS_ENTITLEMENT;
 use serde_json::Value;
 
 use super::consequence::Consequence;

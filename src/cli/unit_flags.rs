@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
-use licensing::sharing::{NAME_FORM, is_unit_name};
+use ledger::sharing::{NAME_FORM, is_unit_name};
 use serde_json::{Map, Value, json};
 
 use super::Answered;

@@ -18,7 +18,7 @@ use std::time::Duration;
 use error::Tried;
 use futures::stream::{FuturesUnordered, StreamExt};
 use http::Http;
-use licensing::id::encode_base32;
+use ledger::id::encode_base32;
 use raft::platform::{Entropy, SystemEntropy};
 use reqwest::StatusCode;
 use serde_json::Value;

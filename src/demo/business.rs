@@ -5,7 +5,7 @@ use anyhow::{Context, Result};
 use futures::future::try_join_all;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan};
-use licensing::time::At;
+use ledger::time::At;
 use raft::platform::SystemClock;
 use serde_json::{Value, json};
 use usher_api::counting::UNLIMITED;

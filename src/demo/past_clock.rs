@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use anyhow::{Result, bail};
 use jiff::Timestamp;
-use licensing::command::{Command, Proposal};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::command::{Command, Proposal};
 use raft::Cluster;
 use raft::platform::{Clock, Platform, SystemClock, SystemEntropy};
 use storage::Directory;

@@ -6,10 +6,10 @@ use std::error::Error;
 use std::os::unix::fs::MetadataExt;
 use std::sync::Arc;
 
-use licensing::history::UsageHour;
-use licensing::id::LicenseId;
-use licensing::ledger::{Changes, Ledger};
-use licensing::time::Hour;
+use ledger::history::UsageHour;
+use ledger::id::LicenseId;
+use ledger::time::Hour;
+use ledger::{Changes, Ledger};
 use storage::Directory;
 use storage::checkpoint::{Checkpoint, StateFile};
 

@@ -7,10 +7,10 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::digest::Digest;
-use licensing::ledger::Ledger;
-use licensing::merkle::Frontier;
-use licensing::meta::Meta;
+use ledger::Ledger;
+use ledger::digest::Digest;
+use ledger::merkle::Frontier;
+use ledger::meta::Meta;
 
 use crate::checkpoint::{FILE as STATE, Segment, StateFile, View};
 use crate::disk::{Disk, Lane, run};

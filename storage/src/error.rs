@@ -6,7 +6,7 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use licensing::version::ClusterVersion;
+use ledger::version::ClusterVersion;
 
 const AFTER_DAMAGE: &str = "move the data directory away, then replace the node with `usher join --replace`, or restore \
                             a single server with `usher backup restore`";

@@ -5,8 +5,8 @@
 
 use std::fmt;
 
-use licensing::id::{decode_base32, encode_base32};
-use licensing::version::ClusterVersion;
+use ledger::id::{decode_base32, encode_base32};
+use ledger::version::ClusterVersion;
 
 use crate::disk::Disk;
 use crate::error::{Context, Error};

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use licensing::time::At;
+use ledger::time::At;
 use serde_json::json;
 use usher_bench::splitmix::Chance;
 use usher_billing::bill::{Bill, Payment};

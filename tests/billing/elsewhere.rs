@@ -1,10 +1,10 @@
 //! The statements of another shop's sale, in random histories: they repeat, arrive in any order, overlap, and are
 //! interrupted after any command.
 
-use licensing::catalogue::{LicenseStatus, UpdateLicense};
-use licensing::command::Command;
-use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use ledger::catalogue::{LicenseStatus, UpdateLicense};
+use ledger::command::Command;
+use ledger::time::{At, Span};
+use ledger::version::ClusterVersion;
 use usher_bench::splitmix::Chance;
 use usher_billing::days;
 use usher_billing::elsewhere::sale::{Sold, Statement, Terms};

@@ -1,7 +1,7 @@
 //! Deliberate faults between the real reconciler and the real ledger. They show that each invariant can fail.
 
-use licensing::catalogue::LicenseStatus;
-use licensing::document::{LicenseAction, LicenseChange};
+use ledger::catalogue::LicenseStatus;
+use ledger::document::{LicenseAction, LicenseChange};
 use usher_billing::bill::Payment;
 use usher_billing::reconcile::{Run, Step};
 use usher_billing::record::Record;

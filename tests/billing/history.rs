@@ -1,9 +1,9 @@
 //! One random history.
 
-use licensing::command::Command;
-use licensing::outcome::Rejection;
-use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use ledger::command::Command;
+use ledger::outcome::Rejection;
+use ledger::time::{At, Span};
+use ledger::version::ClusterVersion;
 use usher_billing::compare::needs_fetch;
 use usher_billing::days;
 use usher_billing::history::with_ends;

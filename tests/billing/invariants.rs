@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::id::LicenseId;
-use licensing::outcome::Rejection;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::id::LicenseId;
+use ledger::outcome::Rejection;
 use usher_billing::key;
 use usher_billing::settings::Policy;
 use usher_notices::mail::{self, Kind};

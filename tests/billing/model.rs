@@ -1,8 +1,8 @@
 //! A model of a subscription at Stripe. It records each payment when it happens, whereas usher derives payments from
 //! the invoices, so the two are independent.
 
-use licensing::id::LicenseId;
-use licensing::time::At;
+use ledger::id::LicenseId;
+use ledger::time::At;
 use serde::de::IgnoredAny;
 use usher_billing::bill::{Bill, Payment};
 use usher_billing::days;

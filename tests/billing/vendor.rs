@@ -1,18 +1,18 @@
 //! A real ledger with two plans on sale and one customer.
 
-use licensing::catalogue::{
+use ledger::Ledger;
+use ledger::catalogue::{
     CreateCustomer, CreatePlan, CreateProduct, Entitlements, HolderPolicy, OfflineMode, PlanTerms,
 };
-use licensing::cluster::NewNode;
-use licensing::command::{Command, Entry, Proposal};
-use licensing::id::{
+use ledger::cluster::NewNode;
+use ledger::command::{Command, Entry, Proposal};
+use ledger::id::{
     ClusterId, CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash,
 };
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::seat::Acquire;
-use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use ledger::outcome::{Outcome, Rejection};
+use ledger::seat::Acquire;
+use ledger::time::{At, Span};
+use ledger::version::ClusterVersion;
 use usher_billing::days;
 use usher_billing::offer::Mapping;
 use usher_billing::record::Record;

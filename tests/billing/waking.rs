@@ -5,12 +5,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::cluster::NewNode;
-use licensing::command::{Command, Proposal};
-use licensing::document::{Collection, DocumentKey, DocumentWrite, WriteDocuments};
-use licensing::id::{ClusterId, JoinTokenId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
+use ledger::Ledger;
+use ledger::cluster::NewNode;
+use ledger::command::{Command, Proposal};
+use ledger::document::{Collection, DocumentKey, DocumentWrite, WriteDocuments};
+use ledger::id::{ClusterId, JoinTokenId};
+use ledger::outcome::Outcome;
 use raft::platform::{Platform, Tcp};
 use raft::{Cluster, Identity, JoinToken, Joiner, Node, NodeConfig, Tuning};
 use storage::MemoryDisk;

@@ -4,9 +4,9 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use licensing::catalogue::CreateCustomer;
-use licensing::command::{Command, Entry, Proposal};
-use licensing::id::CustomerId;
+use ledger::catalogue::CreateCustomer;
+use ledger::command::{Command, Entry, Proposal};
+use ledger::id::CustomerId;
 use storage::Directory;
 use storage::checkpoint::{Checkpoint, StateFile};
 

@@ -11,7 +11,7 @@ from .releases import RELEASES, Release, commits
 
 
 @pytest.mark.parametrize(
-    "pattern", ["tests/compat/surface-*.json.gz", "tests/compat/data-*.tgz", "licensing/tests/released/*.record"]
+    "pattern", ["tests/compat/surface-*.json.gz", "tests/compat/data-*.tgz", "ledger/tests/released/*.record"]
 )
 def test_recorded_files_exist_for_exactly_the_listed_releases(pattern: str) -> None:
     assert set(REPOSITORY.glob(pattern)) == {REPOSITORY / pattern.replace("*", commit) for commit in commits()}

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use licensing::time::Span;
-use licensing::version::ClusterVersion;
+use ledger::time::Span;
+use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use trust::{EndlessClaims, PermitClaims, PermitExpectations, UnixSeconds, issue_endless_certificate, verify_permit};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use licensing::time::Span;
+use ledger::time::Span;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, TestServer, text, until, with_clock};
@@ -223,7 +223,7 @@ async fn the_audit_log_contains_grants_ends_changes_and_refusals_in_order() {
 /// Computes the Merkle root over these audit records.
 fn root_of(items: &[Value]) -> String {
     use base64::Engine;
-    let mut frontier = licensing::merkle::Frontier::default();
+    let mut frontier = ledger::merkle::Frontier::default();
     for item in items {
         frontier.append(
             &base64::engine::general_purpose::STANDARD

@@ -1,6 +1,6 @@
 //! The text of exported records. `tests/verifiers` tests the verification with random changes.
 
-use licensing::audit::AuditRecord;
+use ledger::audit::AuditRecord;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 use trust::{AuditHash, AuditPage};
@@ -38,10 +38,10 @@ fn export_text_of_audit_records_from_earlier_releases_never_changes() {
     // Each entry has a file, how many of its lines are in a release, and the prefix that turns a line into an audit
     // event.
     let examples: [(&str, usize, &[u8]); 3] = [
-        (include_str!("../../licensing/tests/frozen/audit_events.hex"), 11, &[]),
-        (include_str!("../../licensing/tests/frozen/commands.hex"), 79, &[2]),
+        (include_str!("../../ledger/tests/frozen/audit_events.hex"), 11, &[]),
+        (include_str!("../../ledger/tests/frozen/commands.hex"), 79, &[2]),
         (
-            include_str!("../../licensing/tests/frozen/rejections.hex"),
+            include_str!("../../ledger/tests/frozen/rejections.hex"),
             38,
             &[3, 0, 0, 0],
         ),

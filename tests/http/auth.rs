@@ -94,12 +94,7 @@ async fn api_token_with_scope_heartbeats_can_only_send_batch_heartbeats() {
 #[tokio::test]
 async fn api_token_stops_working_when_it_expires_or_is_revoked() {
     let server = TestServer::start().await;
-    let at = server
-        .server
-        .node()
-        .cluster()
-        .ledger(licensing::ledger::Ledger::at)
-        .ms();
+    let at = server.server.node().cluster().ledger(ledger::Ledger::at).ms();
     let end = jiff::Timestamp::from_millisecond(i64::try_from(at).unwrap() + 1_500).unwrap();
     let short = json!({"name": "short", "scope": "admin", "expires_at": end.to_string()});
     let short = server.post("/tokens", short).await.expect(201);

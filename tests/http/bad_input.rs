@@ -1,8 +1,8 @@
 //! Invalid requests are rejected with the name of the field, and change nothing. The requests are generated from the
 //! OpenAPI document, so new operations and fields are tested too.
 
-use licensing::document::Collection;
-use licensing::row::Row;
+use ledger::document::Collection;
+use ledger::row::Row;
 use reqwest::RequestBuilder;
 use serde_json::{Map, Value, json};
 
@@ -768,8 +768,8 @@ async fn reference_to_an_unknown_object_is_rejected_and_the_error_names_the_fiel
     }
     let mut after = fixture.server.rows();
     // Refusals by the ledger are stored for repeated requests. Nothing else may change.
-    after.retain(|row| !matches!(row, licensing::row::Row::Answer(_)));
+    after.retain(|row| !matches!(row, ledger::row::Row::Answer(_)));
     let mut before = before;
-    before.retain(|row| !matches!(row, licensing::row::Row::Answer(_)));
+    before.retain(|row| !matches!(row, ledger::row::Row::Answer(_)));
     assert_eq!(after, before);
 }

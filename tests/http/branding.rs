@@ -1,6 +1,6 @@
 //! What customers see of the vendor. `tests/selling` has the tests with mail and a browser.
 
-use licensing::version::ClusterVersion;
+use ledger::version::ClusterVersion;
 use serde_json::json;
 
 use crate::support::{Answer, Options, TestServer, text};

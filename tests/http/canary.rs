@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE, URL_SAFE_NO_PAD};
-use licensing::id::{decode_base32, encode_base32};
+use ledger::id::{decode_base32, encode_base32};
 use raft::Tuning;
 use serde_json::json;
 use sha2::{Digest, Sha256};

@@ -1,7 +1,7 @@
 //! Products, plans, customers and licenses.
 
-use licensing::catalogue::{Entitlement, UpdatePlan};
-use licensing::command::{Command, Proposal};
+use ledger::catalogue::{Entitlement, UpdatePlan};
+use ledger::command::{Command, Proposal};
 use serde_json::{Value, json};
 
 use crate::support::{Answer, TestServer, text};

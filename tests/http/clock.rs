@@ -6,7 +6,7 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jiff::{SignedDuration, Timestamp};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 use serde_json::{Value, json};
 
 use crate::activations::Machine;

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use licensing::id::NodeId;
-use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
+use ledger::Ledger;
+use ledger::id::NodeId;
+use ledger::version::ClusterVersion;
 use serde_json::json;
 
 use crate::gate::Gate;

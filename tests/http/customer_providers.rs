@@ -1,6 +1,6 @@
 //! Identity providers for one customer, and groups from a provider's claim.
 
-use licensing::version::ClusterVersion;
+use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::provider::{Key, with};

@@ -55,8 +55,8 @@ fn contradict(given: &Settings) -> bool {
         || is("grace_seconds", json!(0))
         || given.get("offline").is_some_and(|mode| mode != "lenient");
     let too_slow = |(ttl, heartbeat)| {
-        let ttl = licensing::time::Span::from_secs(ttl);
-        licensing::seat::heartbeat_max(ttl).ms() / 1_000 < heartbeat
+        let ttl = ledger::time::Span::from_secs(ttl);
+        ledger::seat::heartbeat_max(ttl).ms() / 1_000 < heartbeat
     };
     let is_squeezed = |(check, free): (u64, u64)| check.max(1) + 2 > free;
     number("ttl_seconds")

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures::future::join_all;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 use serde_json::json;
 use storage::MemoryDisk;
 use storage::disk::{Disk, File, Lane, Work};

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::row::Row;
-use licensing::version::ClusterVersion;
+use ledger::row::Row;
+use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

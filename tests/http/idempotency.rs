@@ -1,6 +1,6 @@
 //! A repeated call changes nothing and returns the same answer.
 
-use licensing::time::REMEMBERED_FOR;
+use ledger::time::REMEMBERED_FOR;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, TestServer, text, with_clock};

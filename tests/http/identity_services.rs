@@ -1,6 +1,6 @@
 //! Stand-ins that answer as the documentation of each identity service says: its claims, user info and errors.
 
-use licensing::version::ClusterVersion;
+use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::identity::{World as SignIns, error_of, login_of};

@@ -2,11 +2,11 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use licensing::command::{Command, Proposal};
-use licensing::id::{LicenseId, PlanId, ProductId};
-use licensing::site::{GrantedTerms, InstallGrant, Named};
-use licensing::time::At;
-use licensing::version::ClusterVersion;
+use ledger::command::{Command, Proposal};
+use ledger::id::{LicenseId, PlanId, ProductId};
+use ledger::site::{GrantedTerms, InstallGrant, Named};
+use ledger::time::At;
+use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, Options, TestServer, text};

@@ -6,11 +6,11 @@ use std::pin::pin;
 
 use futures::FutureExt;
 use futures::future::join_all;
-use licensing::catalogue::{CreateCustomer, UpdateCustomer};
-use licensing::command::{Command, Proposal};
-use licensing::id::CustomerId;
-use licensing::ledger::{Change, Ledger};
-use licensing::row::RowKey;
+use ledger::catalogue::{CreateCustomer, UpdateCustomer};
+use ledger::command::{Command, Proposal};
+use ledger::id::CustomerId;
+use ledger::row::RowKey;
+use ledger::{Change, Ledger};
 use raft::Cluster;
 use usher_api::http::sort_key::SortKey;
 use usher_api::index::{Column, Indexes, Outdated};

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::ledger::Ledger;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::time::Span;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 use usher_api::Timestamp;

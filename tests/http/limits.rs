@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use licensing::id::encode_base32;
+use ledger::id::encode_base32;
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use licensing::sharing::REMOVED_USERS;
-use licensing::time::Span;
-use licensing::version::ClusterVersion;
+use ledger::sharing::REMOVED_USERS;
+use ledger::time::Span;
+use ledger::version::ClusterVersion;
 use raft::platform::{Clock, SystemClock};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -27,7 +27,7 @@ fn borrow_with_protocol(machine: u8, days: u64, protocol: u32) -> Value {
         json!({"hardware_id": format!("machine-{machine}"), "return_hash": return_hash, "protocol": protocol})
             .to_string();
     let request = [request.as_bytes(), &Sha256::digest(&request)[..4]].concat();
-    let until = licensing::time::At::from_ms(SystemClock.unix_ms()).after(Span::from_secs(days * 86_400));
+    let until = ledger::time::At::from_ms(SystemClock.unix_ms()).after(Span::from_secs(days * 86_400));
     json!({"request": format!("borrow_{}", URL_SAFE_NO_PAD.encode(request)), "until": usher_api::Timestamp(until)})
 }
 

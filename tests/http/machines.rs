@@ -1,7 +1,7 @@
 //! The header `Usher-Machine`, which has the hardware hash: which requests count as one holder.
 
-use licensing::row::Row;
-use licensing::version::ClusterVersion;
+use ledger::row::Row;
+use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 use trust::{Expectations, FingerprintHash, UnixSeconds, verify_session};
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, MovableClock, Options, Sold, TestServer, leap, text, until};

@@ -150,7 +150,7 @@ async fn licenses_that_expire_soon_are_counted() {
     let sold = server.sell(json!({})).await;
     let name = "usher_licenses_ending{product=\"coditect\"}";
     assert_eq!(server.metric(name).await, Some(0.0));
-    let now = server.server.node().cluster().ledger(licensing::ledger::Ledger::at);
+    let now = server.server.node().cluster().ledger(ledger::Ledger::at);
     for (days, ending) in [(29, 1.0), (31, 0.0)] {
         let end = jiff::Timestamp::from_millisecond(i64::try_from(now.ms()).unwrap() + days * 86_400_000).unwrap();
         let extend = format!("/licenses/{}/extend", sold.license);

@@ -1,6 +1,6 @@
 //! Rules that the permissions of all routes follow. `probes` checks that the server enforces those permissions.
 
-use licensing::people::Role;
+use ledger::people::Role;
 use usher_api::auth::access::{ALL_ROLES, By, Rule};
 use usher_api::auth::cost::Cost;
 use usher_api::routes::{Access, Route};

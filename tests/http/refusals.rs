@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use licensing::time::Span;
+use ledger::time::Span;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, Options, Sold, TestServer, leap, text, with_clock};

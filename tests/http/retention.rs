@@ -7,7 +7,7 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use futures::StreamExt;
-use licensing::merkle::TreeHash;
+use ledger::merkle::TreeHash;
 use serde_json::{Value, json};
 use usher_reports::audit_export::{SignedTreeHead, verify};
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::time::Span;
+use ledger::time::Span;
 use serde_json::{Value, json};
 use usher_reports::audit_export::{SignedTreeHead, verify};
 

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use licensing::document::Collection;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
 use raft::platform::Clock;
 use serde_json::{Value, json};
 use usher_node::metrics::Metrics;

@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-use licensing::cluster::NewNode;
-use licensing::command::{Command, Proposal};
-use licensing::ledger::Ledger;
-use licensing::row::Row;
-use licensing::time::Span;
-use licensing::version::ClusterVersion;
+use ledger::Ledger;
+use ledger::cluster::NewNode;
+use ledger::command::{Command, Proposal};
+use ledger::row::Row;
+use ledger::time::Span;
+use ledger::version::ClusterVersion;
 use raft::platform::{Clock, Entropy, Net, Platform, SystemClock, SystemEntropy, Tcp};
 use raft::{Joiner, Tuning};
 use reqwest::header::HeaderMap;

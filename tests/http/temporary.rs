@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::ledger::Ledger;
-use licensing::version::ClusterVersion;
+use ledger::Ledger;
+use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::gate::Gate;

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use licensing::command::{Command, Proposal};
-use licensing::id::SecretHash;
-use licensing::people::{CreatePerson, NewInvitation};
-use licensing::time::Span;
+use ledger::command::{Command, Proposal};
+use ledger::id::SecretHash;
+use ledger::people::{CreatePerson, NewInvitation};
+use ledger::time::Span;
 use raft::platform::Clock;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};

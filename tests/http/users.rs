@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::command::{Command, Proposal};
-use licensing::id::{CustomerId, LoginId, PersonId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::people::SignInByProvider;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::command::{Command, Proposal};
+use ledger::id::{CustomerId, LoginId, PersonId, SecretHash};
+use ledger::outcome::Outcome;
+use ledger::people::SignInByProvider;
+use ledger::time::At;
 use raft::platform::Clock;
 use serde_json::{Value, json};
 

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, ThreadId};
 
 use backup::PrivateKey;
-use licensing::time::Span;
+use ledger::time::Span;
 use raft::platform::{Entropy, SystemEntropy};
 use serde_json::{Value, json};
 use usher_node::backups::BackupSettings;

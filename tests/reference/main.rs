@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use licensing::version::{ClusterVersion, Feature};
+use ledger::version::{ClusterVersion, Feature};
 use usher_api::Code;
 use usher_api::auth::access::ALL_ROLES;
 use usher_api::routes::{Access, Route};

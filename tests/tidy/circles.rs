@@ -191,7 +191,7 @@ fn dotnet_sdk_has_no_import_cycle_of_more_than_two_files() {
 
 #[test]
 fn rust_crates_have_no_import_cycle_of_more_than_two_files() {
-    let others = "src licensing/src trust/src storage/src raft/src libs/backup/src libs/pasted/src libs/spreadsheet/src \
+    let others = "src ledger/src trust/src storage/src raft/src libs/backup/src libs/pasted/src libs/spreadsheet/src \
                   sdk/rust/src sdk/run/src sdk/c/src bench/load/src chaos-tests/src chaos-tests/fuzz/targets/src web-ui/crate";
     let mut found = Vec::new();
     for directory in others.split(' ').map(str::to_owned).chain(server_sources()) {

@@ -199,9 +199,9 @@ pub(crate) fn server_sources() -> Vec<String> {
     below.chain(["server/src".to_owned()]).collect()
 }
 
-/// The layers of `licensing`, lowest first, by folder or file name. A file belongs to the first layer that its path
+/// The layers of `ledger`, lowest first, by folder or file name. A file belongs to the first layer that its path
 /// names.
-const LICENSING_STEPS: [&str; 8] = [
+const LEDGER_STEPS: [&str; 8] = [
     "base",
     "types",
     "schema",
@@ -213,18 +213,18 @@ const LICENSING_STEPS: [&str; 8] = [
 ];
 
 #[test]
-fn files_of_licensing_import_only_from_their_own_or_a_lower_layer() {
+fn files_of_the_ledger_import_only_from_their_own_or_a_lower_layer() {
     let step = |file: &str| {
-        let mut names = file.trim_end_matches(".rs").split('/');
-        names.find_map(|name| LICENSING_STEPS.iter().position(|step| *step == name))
+        let mut names = file.trim_end_matches(".rs").split('/').skip(2);
+        names.find_map(|name| LEDGER_STEPS.iter().position(|step| *step == name))
     };
-    let imports = Imports::of_crate(&root(), "licensing/src");
+    let imports = Imports::of_crate(&root(), "ledger/src");
     let is_list =
         |file: &str| file.ends_with("/lib.rs") || (file.ends_with("/mod.rs") && file.matches('/').count() == 3);
     let outside = imports.0.keys().filter(|file| step(file).is_none() && !is_list(file));
     none(
         &outside.cloned().collect::<Vec<_>>(),
-        "put these files into a step of LICENSING_STEPS",
+        "put these files into a step of LEDGER_STEPS",
     );
     let upward = imports
         .pairs()
@@ -233,7 +233,7 @@ fn files_of_licensing_import_only_from_their_own_or_a_lower_layer() {
     assert!(imports.pairs().count() > 500, "the imports are found");
     none(
         &found,
-        "a file may import only from its own or an earlier step of LICENSING_STEPS",
+        "a file may import only from its own or an earlier step of LEDGER_STEPS",
     );
 }
 

@@ -70,7 +70,7 @@ fn none(found: &[String], rule: &str) {
 }
 
 #[test]
-fn licensing_uses_no_clock_randomness_floats_or_hash_maps() {
+fn the_ledger_uses_no_clock_randomness_floats_or_hash_maps() {
     let words = [
         "HashMap",
         "HashSet",
@@ -83,11 +83,11 @@ fn licensing_uses_no_clock_randomness_floats_or_hash_maps() {
         "std::net",
         "async ",
     ];
-    let found = lines(&sources(&root().join("licensing/src"), &[".rs"]), |line| {
+    let found = lines(&sources(&root().join("ledger/src"), &[".rs"]), |line| {
         let code = line.split("//").next().unwrap();
         words.iter().any(|word| code.contains(word))
     });
-    none(&found, "licensing must be pure");
+    none(&found, "the ledger must be pure");
 }
 
 #[test]
@@ -117,7 +117,7 @@ fn only_one_file_reads_a_clock_and_draws_randomness() {
 #[test]
 fn only_the_raft_crate_names_openraft() {
     let mut files = Vec::new();
-    for dir in ["src", "server", "storage/src", "trust/src", "licensing/src"] {
+    for dir in ["src", "server", "storage/src", "trust/src", "ledger/src"] {
         files.extend(sources(&root().join(dir), &[".rs"]));
     }
     none(
@@ -129,7 +129,7 @@ fn only_the_raft_crate_names_openraft() {
 #[test]
 fn code_checks_for_a_named_feature_and_never_compares_cluster_versions() {
     let mut files = Vec::new();
-    for dir in ["src", "server", "raft/src", "storage/src", "licensing/src"] {
+    for dir in ["src", "server", "raft/src", "storage/src", "ledger/src"] {
         files.extend(sources(&root().join(dir), &[".rs"]));
     }
     let compares = |line: &str| {
@@ -138,7 +138,7 @@ fn code_checks_for_a_named_feature_and_never_compares_cluster_versions() {
     };
     none(
         &lines(&files, compares),
-        "name the reason in licensing/src/base/version.rs, and ask `supports`",
+        "name the reason in ledger/src/base/version.rs, and ask `supports`",
     );
 }
 
@@ -291,11 +291,11 @@ fn odd_phrases(line: &str) -> impl Iterator<Item = &'static (&'static str, &'sta
         .filter(move |(odd, _)| words.contains(odd) && words.contains(&format!(" {odd} ")))
 }
 
-/// Checks docs, help, messages and comments. `licensing` is exempt, because its texts are hashed into the audit log.
+/// Checks docs, help, messages and comments. `ledger` is exempt, because its texts are hashed into the audit log.
 #[test]
 fn texts_are_plain_english() {
     let mut files = sources(&root(), &[".md", ".rs", ".py", ".ts", ".tsx", "Makefile", ".mk"]);
-    let excepted = ["examples/coditect", "licensing", "tests/tidy"].map(|folder| root().join(folder));
+    let excepted = ["examples/coditect", "ledger", "tests/tidy"].map(|folder| root().join(folder));
     files.retain(|file| !excepted.iter().any(|folder| file.starts_with(folder)));
     let found = lines(&files, |line| odd_phrases(line).next().is_some());
     let advice = |line: &String| {

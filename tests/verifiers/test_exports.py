@@ -165,7 +165,7 @@ def test_both_verifiers_detect_every_tampering_with_an_audit_export(rust: Rust, 
 
 
 def test_python_audit_verifier_knows_every_kind_of_record() -> None:
-    source = (REPOSITORY / "licensing/src/schema/audit/mod.rs").read_text().partition("pub enum AuditEvent {")[2]
+    source = (REPOSITORY / "ledger/src/schema/audit/mod.rs").read_text().partition("pub enum AuditEvent {")[2]
     variants = re.findall(r"^    ([A-Z]\w+)", source.partition("\n}")[0], re.MULTILINE)
     assert [variant.lower() for variant in variants] == [event.replace("_", "") for event in EVENTS]
 

@@ -35,7 +35,7 @@ mod span;
 pub mod splitmix;
 mod timeline;
 
-use licensing::id::encode_base32;
+use ledger::id::encode_base32;
 use raft::platform::{Entropy, SystemEntropy};
 
 pub use batch::Batch;

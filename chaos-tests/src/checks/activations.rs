@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::cluster::ClockLag;
+use ledger::cluster::ClockLag;
 
 use crate::history::Us;
 

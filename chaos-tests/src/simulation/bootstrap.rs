@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use hyper::Method;
-use licensing::id::{ClusterId, NodeId};
+use ledger::id::{ClusterId, NodeId};
 use raft::{Discovery, SharedSecret, Tuning};
 use serde_json::Value;
 use tokio::sync::watch;

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use licensing::id::{ClusterId, NodeId};
+use ledger::id::{ClusterId, NodeId};
 use raft::{Cluster, Notice};
 use storage::faulty::PowerLoss;
 use turmoil::Sim;
@@ -39,7 +39,7 @@ pub(super) struct Drill {
 /// The epoch of a granted seat.
 pub(super) const fn epoch_of(told: &Told) -> Option<u16> {
     match told {
-        Told::Held { seq, .. } => Some(licensing::id::Seq::new(*seq).epoch()),
+        Told::Held { seq, .. } => Some(ledger::id::Seq::new(*seq).epoch()),
         _ => None,
     }
 }

@@ -7,9 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Result;
-use licensing::cluster::NewNode;
-use licensing::id::SecretHash;
-use licensing::version::ClusterVersion;
+use ledger::cluster::NewNode;
+use ledger::id::SecretHash;
+use ledger::version::ClusterVersion;
 use raft::platform::Platform;
 use raft::{Cluster, Tuning};
 use storage::faulty::FaultyDisk;

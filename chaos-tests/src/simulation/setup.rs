@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow};
 use hyper::Method;
-use licensing::id::LicenseId;
+use ledger::id::LicenseId;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 use usher_node::founding;

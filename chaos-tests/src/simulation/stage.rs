@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use licensing::version::ClusterVersion;
+use ledger::version::ClusterVersion;
 use raft::platform::Entropy;
 use raft::{Tuning, runtime};
 use trust::UnixSeconds;

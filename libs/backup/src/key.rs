@@ -7,7 +7,7 @@ use std::str::FromStr;
 
 use aws_lc_rs::agreement::{self, X25519};
 use aws_lc_rs::digest::{SHA256, digest};
-use licensing::id::{decode_base32, encode_base32};
+use ledger::id::{decode_base32, encode_base32};
 use zeroize::Zeroizing;
 
 const PUBLIC: &str = "usher-recovery-public-";

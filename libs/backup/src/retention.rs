@@ -100,7 +100,7 @@ async fn is_leftover(store: &Store, name: Name, own: &Manifest) -> Result<bool, 
 #[cfg(test)]
 mod tests {
     use jiff::Timestamp;
-    use licensing::id::ClusterId;
+    use ledger::id::ClusterId;
 
     use super::*;
 

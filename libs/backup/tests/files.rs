@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use backup::{Error, Locked, Manifest, Name, PrivateKey, PublicKey, Retention, Store, Writer};
 use jiff::Timestamp;
-use licensing::id::ClusterId;
+use ledger::id::ClusterId;
 
 fn key(seed: u8) -> PrivateKey {
     PrivateKey::from_seed([seed; 32].into())

@@ -98,7 +98,7 @@ impl Asked {
 
 #[cfg(test)]
 mod tests {
-    use licensing::id::ClusterId;
+    use ledger::id::ClusterId;
 
     use super::*;
 

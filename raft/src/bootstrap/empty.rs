@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::io;
 use std::time::Duration;
 
-use licensing::id::ClusterId;
+use ledger::id::ClusterId;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 

@@ -6,12 +6,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use licensing::cluster::Node;
-use licensing::command::{Command, Proposal};
-use licensing::id::{JoinTokenId, NodeId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::cluster::Node;
+use ledger::command::{Command, Proposal};
+use ledger::id::{JoinTokenId, NodeId};
+use ledger::outcome::Outcome;
+use ledger::time::Span;
 use openraft::rt::WatchReceiver;
 use tokio::time::{sleep, timeout};
 

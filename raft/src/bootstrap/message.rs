@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use licensing::id::{ClusterId, NodeId};
+use ledger::id::{ClusterId, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// What a node asks its configured peers.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 
 use super::exclusion::Notice;
 

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use licensing::id::{ClusterId, NodeId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::{ClusterId, NodeId};
 
 /// Why this process must not take part in the cluster.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 
 /// The audit records that each node lacks. A node is not listed if it is silent or runs release 0.1.0, and is then
 /// assumed to possibly have all records.

@@ -14,7 +14,7 @@ mod twins;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use licensing::id::{EpochId, NodeId};
+use ledger::id::{EpochId, NodeId};
 use storage::disk::Disk;
 use storage::marker_files;
 use tokio::sync::watch;

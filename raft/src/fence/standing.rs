@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use licensing::id::{EpochId, NodeId, Seq};
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::id::{EpochId, NodeId, Seq};
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 
 /// The epoch that a node belongs to. The default is the one in which the cluster was created.

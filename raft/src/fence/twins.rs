@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 
 use super::standing::Run;
 

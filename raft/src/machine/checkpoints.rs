@@ -123,15 +123,13 @@ mod tests {
     use std::sync::Arc;
 
     use futures::FutureExt;
-    use licensing::catalogue::{
+    use ledger::catalogue::{
         CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlements, HolderPolicy, OfflineMode, PlanTerms,
     };
-    use licensing::command::{Command, Entry, Proposal};
-    use licensing::id::{
-        CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash,
-    };
-    use licensing::seat::Acquire;
-    use licensing::time::{At, Span};
+    use ledger::command::{Command, Entry, Proposal};
+    use ledger::id::{CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash};
+    use ledger::seat::Acquire;
+    use ledger::time::{At, Span};
     use openraft::EntryPayload;
     use storage::MemoryDisk;
 

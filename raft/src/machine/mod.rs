@@ -14,10 +14,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use futures::{Stream, TryStreamExt};
-use licensing::digest::Digest;
-use licensing::id::Seq;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::digest::Digest;
+use ledger::id::Seq;
+use ledger::time::At;
 use openraft::OptionalSend;
 use openraft::entry::RaftEntry;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot};
@@ -217,7 +217,7 @@ impl Machine {
     }
 
     /// Waits until a ticket is ready or has ended.
-    pub(crate) async fn wait_for_turn(&self, ticket: licensing::id::TicketNo) {
+    pub(crate) async fn wait_for_turn(&self, ticket: ledger::id::TicketNo) {
         if let Some(mut turn) = self.ledger(|ledger| self.shared.turns.watch(ledger, ticket)) {
             let _closed = turn.changed().await;
         }

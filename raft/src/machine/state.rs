@@ -2,9 +2,9 @@
 
 use std::io;
 
-use licensing::command::{Command, Proposal};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Applied, Outcome};
+use ledger::Ledger;
+use ledger::command::{Command, Proposal};
+use ledger::outcome::{Applied, Outcome};
 use openraft::EntryPayload;
 use storage::checkpoint::Loaded;
 
@@ -109,8 +109,8 @@ fn log_commands(ledger: &Ledger, proposals: &[Proposal], applied: &[Applied]) {
 mod tests {
     use std::sync::Arc;
 
-    use licensing::command::Entry;
-    use licensing::time::At;
+    use ledger::command::Entry;
+    use ledger::time::At;
 
     use super::*;
     use crate::types::Batch;

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
-use licensing::command::Proposal;
-use licensing::id::{NodeId, Seq, TicketNo};
-use licensing::ledger::Ledger;
-use licensing::outcome::Applied;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::Proposal;
+use ledger::id::{NodeId, Seq, TicketNo};
+use ledger::outcome::Applied;
+use ledger::time::At;
+use ledger::version::Feature;
 use openraft::rt::WatchReceiver;
 use storage::checkpoint::StateFile;
 use tokio::sync::{broadcast, watch};
@@ -112,7 +112,7 @@ impl Cluster {
     }
 
     /// Sends heartbeats for sessions, at most 10,000.
-    pub async fn heartbeat(&self, sessions: Vec<licensing::id::SessionNo>) -> Result<Beats, ProposeError> {
+    pub async fn heartbeat(&self, sessions: Vec<ledger::id::SessionNo>) -> Result<Beats, ProposeError> {
         self.proposer.heartbeat(sessions).await
     }
 

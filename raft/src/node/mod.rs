@@ -8,10 +8,10 @@ mod removal;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
-use licensing::cluster::NewNode;
-use licensing::command::{Command, Proposal};
-use licensing::outcome::Outcome;
-use licensing::version::ClusterVersion;
+use ledger::cluster::NewNode;
+use ledger::command::{Command, Proposal};
+use ledger::outcome::Outcome;
+use ledger::version::ClusterVersion;
 use openraft::impls::BasicNode;
 use openraft::rt::WatchReceiver;
 use tokio::task::JoinSet;

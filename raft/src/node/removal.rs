@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::future::join_all;
-use licensing::id::NodeId;
-use licensing::version::Feature;
+use ledger::id::NodeId;
+use ledger::version::Feature;
 use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, timeout_at};
 

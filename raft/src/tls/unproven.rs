@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
-use licensing::id::ClusterId;
+use ledger::id::ClusterId;
 use rustls::{ClientConfig, ConnectionCommon, ServerConfig};
 use rustls_pki_types::{CertificateDer, ServerName};
 use sha2::{Digest, Sha256};

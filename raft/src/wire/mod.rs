@@ -10,9 +10,9 @@ mod consensus;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use licensing::command::Proposal;
-use licensing::id::{ClusterId, JoinTokenId, NodeId};
-use licensing::outcome::Applied;
+use ledger::command::Proposal;
+use ledger::id::{ClusterId, JoinTokenId, NodeId};
+use ledger::outcome::Applied;
 use openraft::raft::{
     AppendEntriesRequest, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteResponse,
 };
@@ -171,7 +171,7 @@ pub(crate) enum Answer {
     /// To `ReadIndex`: the index to wait for; `None` from a node that does not lead.
     ReadIndex(Option<u64>),
     /// The answer to `Digests`: each digest with the index of the entry after which it was taken.
-    Digests(Vec<(u64, licensing::digest::Digest)>),
+    Digests(Vec<(u64, ledger::digest::Digest)>),
     /// This node cannot answer, because openraft has stopped.
     Stopped,
     /// To `MemberList`; `None` from a node that does not lead.

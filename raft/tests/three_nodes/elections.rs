@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::outcome::{Outcome, Rejection};
+use ledger::outcome::{Outcome, Rejection};
 use raft::Tuning;
 use raft::platform::{BoxFuture, BoxStream, Listener, Net, Tcp};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

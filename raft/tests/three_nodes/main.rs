@@ -12,19 +12,19 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::catalogue::{
+use ledger::Ledger;
+use ledger::catalogue::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, HolderPolicy, OfflineMode, PlanTerms,
 };
-use licensing::cluster::NewNode;
-use licensing::command::{Command, Proposal};
-use licensing::id::{
+use ledger::cluster::NewNode;
+use ledger::command::{Command, Proposal};
+use ledger::id::{
     ClusterId, CustomerId, FingerprintHash, HolderKey, JoinTokenId, LicenseId, NodeId, PlanId, ProductId, SecretHash,
     SessionHash,
 };
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::seat::Acquire;
-use licensing::time::Span;
+use ledger::outcome::Outcome;
+use ledger::seat::Acquire;
+use ledger::time::Span;
 use raft::platform::{Entropy, Net, Platform, SystemEntropy, Tcp};
 use raft::{Authority, Cluster, Identity, JoinToken, Joiner, Node, NodeConfig, Tuning, join, join_secret_hash};
 use storage::Directory;
@@ -239,7 +239,7 @@ async fn sell(cluster: &Cluster, seats: u32) {
         ghosts_max: None,
         sessions_per_holder_max: 4,
         holder: HolderPolicy::Fingerprint,
-        entitlements: licensing::catalogue::Entitlements::new(),
+        entitlements: ledger::catalogue::Entitlements::new(),
     };
     let create = CreatePlan {
         id: plan,
@@ -271,7 +271,7 @@ async fn sell(cluster: &Cluster, seats: u32) {
         seats: None,
         starts_at: None,
         expires_at: None,
-        entitlements: licensing::catalogue::Entitlements::new(),
+        entitlements: ledger::catalogue::Entitlements::new(),
     };
     assert_eq!(
         ask(cluster, Command::CreateLicense(create)).await,

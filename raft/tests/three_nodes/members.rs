@@ -1,8 +1,8 @@
 //! Nodes that join, fail and are replaced.
 
-use licensing::id::NodeId;
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
+use ledger::Ledger;
+use ledger::id::NodeId;
+use ledger::outcome::{Outcome, Rejection};
 use raft::platform::Tcp;
 use raft::{Cluster, JoinToken, Joiner, join};
 

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use licensing::id::ClusterId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::ClusterId;
 use raft::platform::{Clock, Platform};
 use raft::{Identity, Node, Tuning};
 

@@ -1,10 +1,10 @@
 //! Snapshots, and the purging of the log.
 
-use licensing::catalogue::CreateCustomer;
-use licensing::command::Command;
-use licensing::id::{CustomerId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
+use ledger::Ledger;
+use ledger::catalogue::CreateCustomer;
+use ledger::command::Command;
+use ledger::id::{CustomerId, LicenseId};
+use ledger::outcome::Outcome;
 use raft::{Cluster, Tuning};
 
 use crate::{Cluster3, acquire, ask, sell, wait_for};

@@ -1,6 +1,6 @@
 //! Usage by hour of the week.
 
-use licensing::time::At;
+use ledger::time::At;
 
 use crate::history::History;
 use crate::retries::fold_events;

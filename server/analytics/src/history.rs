@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::audit::{AuditEvent, LeafV1};
-use licensing::catalogue::{PlanTerms, SeatLimit, UpdateLicense};
-use licensing::command::Command;
-use licensing::history::Refusal;
-use licensing::id::{HolderKey, LicenseId, PlanId, SessionNo};
-use licensing::time::At;
+use ledger::audit::{AuditEvent, LeafV1};
+use ledger::catalogue::{PlanTerms, SeatLimit, UpdateLicense};
+use ledger::command::Command;
+use ledger::history::Refusal;
+use ledger::id::{HolderKey, LicenseId, PlanId, SessionNo};
+use ledger::time::At;
 
 /// A period of time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

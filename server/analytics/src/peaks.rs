@@ -1,6 +1,6 @@
 //! The peak of each hour, with the capacity and the refusals.
 
-use licensing::time::{At, Hour};
+use ledger::time::{At, Hour};
 
 use crate::HOUR_MS;
 use crate::history::{History, What};

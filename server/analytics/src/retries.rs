@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use licensing::history::Refusal;
-use licensing::id::HolderKey;
-use licensing::time::{At, Span};
+use ledger::history::Refusal;
+use ledger::id::HolderKey;
+use ledger::time::{At, Span};
 
 use crate::history::{History, What};
 

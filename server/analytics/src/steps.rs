@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use licensing::id::{HolderKey, SessionNo};
-use licensing::time::At;
+use ledger::id::{HolderKey, SessionNo};
+use ledger::time::At;
 
 use crate::history::{History, What};
 

@@ -1,8 +1,8 @@
 //! Calculates when a license was valid, and how many seats it had then. Invoices use that number of seats.
 
-use licensing::command::Command;
-use licensing::id::LicenseId;
-use licensing::time::At;
+use ledger::command::Command;
+use ledger::id::LicenseId;
+use ledger::time::At;
 
 use crate::HOUR_MS;
 use crate::history::Period;
@@ -83,7 +83,7 @@ pub fn seats_while(valid: &[Period], hours: &[Peak]) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use licensing::time::Hour;
+    use ledger::time::Hour;
 
     use super::*;
 

@@ -11,19 +11,19 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
 
-use licensing::actor::Actor;
-use licensing::catalogue::{
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::catalogue::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, HolderPolicy, OfflineMode, PlanTerms, UpdateLicense,
 };
-use licensing::command::{Command, Entry, Proposal};
-use licensing::history::Refusal;
-use licensing::id::{
+use ledger::command::{Command, Entry, Proposal};
+use ledger::history::Refusal;
+use ledger::id::{
     CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash, SessionNo,
 };
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::seat::Acquire;
-use licensing::time::{At, Span};
+use ledger::outcome::{Outcome, Rejection};
+use ledger::seat::Acquire;
+use ledger::time::{At, Span};
 
 use crate::history::{History, What};
 use crate::retries::is_retry;

@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
-use licensing::id::NodeId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::NodeId;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use raft::{Cluster, ClusterStatus, Member, STEP_UNPROVEN_MAX};
 
 use crate::{Api, Timestamp};

@@ -4,10 +4,10 @@
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
-use licensing::catalogue::{HolderPolicy, License};
-use licensing::id::PlanId;
-use licensing::ledger::Ledger;
-use licensing::sharing::Counter;
+use ledger::Ledger;
+use ledger::catalogue::{HolderPolicy, License};
+use ledger::id::PlanId;
+use ledger::sharing::Counter;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -227,7 +227,7 @@ impl Count {
     pub fn included(ledger: &Ledger, license: &License) -> String {
         let seats = ledger
             .seat_limit(license)
-            .map_or(0, licensing::catalogue::SeatLimit::seats);
+            .map_or(0, ledger::catalogue::SeatLimit::seats);
         let text = |count: Self| match (&count.counted, count.limit) {
             (Counted(LicenseKind::Trial, _), _) => "a trial on each computer".to_owned(),
             (counted, None) => format!("unlimited {}", counted.plural()),

@@ -29,12 +29,12 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::middleware::from_fn_with_state;
-use licensing::command::Proposal;
-use licensing::id::{ClusterId, SessionNo, encode_base32};
-use licensing::ledger::Ledger;
-use licensing::outcome::Applied;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::Proposal;
+use ledger::id::{ClusterId, SessionNo, encode_base32};
+use ledger::outcome::Applied;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use raft::platform::Platform;
 use raft::{Authority, Beats, Cluster, ProposeError};
 use tokio::sync::watch;

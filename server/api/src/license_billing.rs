@@ -1,11 +1,11 @@
 //! How a license is paid for. Only the crate `billing` knows this, but crates that cannot depend on it must display it.
 //! They get a [`BillingLookup`] from the [`Api`].
 
-use licensing::catalogue::License;
-use licensing::document::DocumentKey;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::document::DocumentKey;
+use ledger::id::LicenseId;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -1,7 +1,7 @@
 //! Notices for the vendor about licenses that are granted to a site. Only the crate `sites` can produce them, but
 //! crates that cannot depend on it must display them. They get a [`SiteLookup`] from the [`Api`].
 
-use licensing::id::{LicenseId, PlanId};
+use ledger::id::{LicenseId, PlanId};
 
 use crate::Api;
 use crate::auth::caller::Caller;

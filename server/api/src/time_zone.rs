@@ -2,9 +2,9 @@
 
 use jiff::civil::Date;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
-use licensing::document::Collection;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::time::At;
 use pasted::{DayOrTime, Edge};
 use serde::{Deserialize, Deserializer, Serialize};
 use usher_node::documents::{self, Document, ONLY};

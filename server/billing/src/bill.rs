@@ -1,6 +1,6 @@
 //! An invoice, reduced to the data that affects a license.
 
-use licensing::time::At;
+use ledger::time::At;
 
 /// The payment state of an invoice. The variants are in the order in which they can occur.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

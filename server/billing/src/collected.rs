@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
-use licensing::time::At;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::time_zone;
 

@@ -1,9 +1,9 @@
 //! Decides which subscriptions in Stripe's list a comparison must fetch. A fetch costs at least three reads, and Stripe
 //! allows about 500 reads per payment.
 
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use usher_node::documents::Document;
 
 use crate::days;

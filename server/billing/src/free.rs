@@ -1,10 +1,10 @@
 //! Free and trial licenses, which need no Stripe. The limit is one per product for each customer, and for each
 //! confirmed e-mail address.
 
-use licensing::catalogue::{CreateLicense, Plan};
-use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId, LicenseId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue::{CreateLicense, Plan};
+use ledger::document::Collection;
+use ledger::id::{CustomerId, DocumentId, LicenseId};
 use serde::{Deserialize, Serialize};
 use usher_licenses::licenses::dates::updates_of_plan;
 use usher_node::documents::{self, Document, Transaction};

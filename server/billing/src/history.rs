@@ -4,10 +4,10 @@
 
 use std::ops::Range;
 
-use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId, LicenseId, ProductId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{CustomerId, DocumentId, LicenseId, ProductId};
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, Transaction, id_of};
 

@@ -4,7 +4,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use licensing::outcome::Rejection;
+use ledger::outcome::Rejection;
 use raft::ProposeError;
 use tokio::sync::oneshot;
 use tokio::time::sleep;

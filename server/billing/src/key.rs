@@ -1,9 +1,9 @@
 //! The ids and keys of sold licenses. They are derived, so every node and every retry gets the same id and key, even
 //! after a restore. A key can also be shown again without being stored.
 
-use licensing::catalogue::{CreateLicense, Entitlements};
-use licensing::id::{CustomerId, LicenseId, PlanId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue::{CreateLicense, Entitlements};
+use ledger::id::{CustomerId, LicenseId, PlanId};
 use pasted::LicenseKey;
 use usher_node::keyed_hash::LookupKey;
 

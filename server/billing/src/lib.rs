@@ -54,7 +54,7 @@ mod terms;
 pub mod wanted;
 pub mod worker;
 
-use licensing::time::Span;
+use ledger::time::Span;
 pub use sync::Billing;
 
 /// A number of days of 24 hours.

@@ -1,7 +1,7 @@
 //! Identifies the licenses that the vendor manages by hand.
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::LicenseId;
 
 use crate::record::{LicenseSource, Sale};
 

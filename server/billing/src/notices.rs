@@ -1,11 +1,11 @@
 //! The mails and outgoing events of billing. Each is queued in the transaction that records its cause, so a crash
 //! neither loses nor repeats it.
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::id::{CustomerId, LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::id::{CustomerId, LicenseId, PlanId};
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use serde_json::json;
 use usher_api::time_zone;
 use usher_node::documents::Transaction;

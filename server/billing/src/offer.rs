@@ -2,10 +2,10 @@
 
 use std::ops::Not;
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, PlanId};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, Transaction, id_of};
 use usher_people::sign_up::shop::OFFERS;

@@ -4,7 +4,7 @@ use std::ops::Not;
 
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
-use licensing::time::At;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, EpochId};
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, EpochId};
+use ledger::time::At;
 use raft::Cluster;
 use raft::platform::Entropy;
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use licensing::time::At;
+use ledger::time::At;
 use serde::Serialize;
 use utoipa::ToSchema;
 

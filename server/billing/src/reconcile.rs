@@ -3,9 +3,9 @@
 //! Any node may reconcile at any time, and may crash after any step. Every run writes the subscription's record, on the
 //! condition that no other run has written it since before this run's fetch. Older data therefore never replaces newer.
 
-use licensing::id::{LicenseId, PlanId, Seq};
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::{LicenseId, PlanId, Seq};
+use ledger::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use licensing::document::Collection;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use raft::Cluster;
 use raft::platform::Entropy;
 use serde::{Deserialize, Serialize};

@@ -1,8 +1,8 @@
 //! Invented sales for `usher demo`. They take the path of real sales, but Stripe never sees them. No route leads here.
 
-use licensing::id::{CustomerId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::id::{CustomerId, PlanId};
+use ledger::time::{At, Span};
 use pasted::LicenseKey;
 use serde_json::json;
 use usher_node::documents::{CommitError, Transaction, id_of};

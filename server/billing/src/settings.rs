@@ -2,9 +2,9 @@
 
 use std::ops::Not;
 
-use licensing::document::Collection;
-use licensing::id::{ClusterId, Seq};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{ClusterId, Seq};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, ONLY};
 use usher_node::encrypted::Encrypted;

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use licensing::time::At;
+use ledger::time::At;
 use usher_node::http_client::shortened;
 
 use crate::bill::{Bill, Funding, Payment, share};

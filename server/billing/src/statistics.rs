@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::id::LicenseId;
-use licensing::time::At;
+use ledger::id::LicenseId;
+use ledger::time::At;
 use serde::Serialize;
 use usher_node::documents::Stored;
 use utoipa::ToSchema;

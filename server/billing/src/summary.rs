@@ -1,10 +1,10 @@
 //! The short state of a subscription, which is shown wherever its license is.
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::document::DocumentKey;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::document::DocumentKey;
+use ledger::id::LicenseId;
+use ledger::time::{At, Span};
 use usher_api::Timestamp;
 use usher_api::license_billing::{BillingLookup, BillingState, BillingSummary, Concerned};
 use usher_node::documents::{self, Document};

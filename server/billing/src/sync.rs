@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::CreateCustomer;
-use licensing::command::{Command, Proposal};
-use licensing::id::{CustomerId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::CreateCustomer;
+use ledger::command::{Command, Proposal};
+use ledger::id::{CustomerId, LicenseId};
+use ledger::outcome::{Outcome, Rejection};
+use ledger::version::Feature;
 use raft::Cluster;
 use raft::platform::Entropy;
 use serde::de::Error;

@@ -1,12 +1,12 @@
 //! The terms that a license should have according to its payments, and the changes that apply those terms.
 
-use licensing::catalogue::{CreateLicense, Dates, License, LicenseSetting, LicenseStatus, PutLicense, UpdateLicense};
-use licensing::document::{LicenseAction, LicenseChange};
-use licensing::id::{CustomerId, LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::meter::{Period, PeriodStarts};
-use licensing::time::{At, Span};
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::catalogue::{CreateLicense, Dates, License, LicenseSetting, LicenseStatus, PutLicense, UpdateLicense};
+use ledger::document::{LicenseAction, LicenseChange};
+use ledger::id::{CustomerId, LicenseId, PlanId};
+use ledger::meter::{Period, PeriodStarts};
+use ledger::time::{At, Span};
+use ledger::write::Write;
 use usher_node::keyed_hash::LookupKey;
 
 use crate::record::Sale;

@@ -3,7 +3,7 @@
 //!
 //! The end follows the paid invoices, not the subscription's period: Stripe begins a period before it is paid.
 
-use licensing::time::At;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::document::{Collection, WRITES_MAX};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Kind, Rejection};
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::document::{Collection, WRITES_MAX};
+use ledger::outcome::{Kind, Rejection};
+use ledger::time::{At, Span};
 use tokio::task::coop::consume_budget;
 use tokio::time::{Instant, sleep_until};
 use usher_node::documents::{self, CommitError, Document, Transaction, works_here};

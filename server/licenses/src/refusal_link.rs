@@ -4,10 +4,10 @@
 //! node can therefore read it immediately, nothing is stored for it, and it cannot be forged. The data is after the `#`
 //! of the address, which browsers do not send to servers, so it appears in no log.
 
-use licensing::history::Refusal as Reason;
-use licensing::id::{HolderKey, LicenseId, Seq, decode_base32, encode_base32};
-use licensing::outcome::{Applied, Rejection};
-use licensing::time::{At, Span};
+use ledger::history::Refusal as Reason;
+use ledger::id::{HolderKey, LicenseId, Seq, decode_base32, encode_base32};
+use ledger::outcome::{Applied, Rejection};
+use ledger::time::{At, Span};
 use usher_api::Api;
 use usher_node::keyed_hash::LookupKey;
 

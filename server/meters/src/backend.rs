@@ -2,9 +2,9 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::meter::Spend;
-use licensing::outcome::Outcome;
+use ledger::command::Command;
+use ledger::meter::Spend;
+use ledger::outcome::Outcome;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,10 +2,10 @@
 
 use std::borrow::Cow;
 
-use licensing::id::{HoldId, decode_base32, prefixed_base32};
-use licensing::ledger::Ledger;
-use licensing::outcome::Applied;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::id::{HoldId, decode_base32, prefixed_base32};
+use ledger::outcome::Applied;
+use ledger::time::At;
 use serde::{Deserialize, Deserializer};
 use usher_api::http::text::read_text;
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};

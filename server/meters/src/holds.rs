@@ -2,11 +2,11 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
-use licensing::id::{HoldId, HolderKey, LicenseId};
-use licensing::meter::{self, OpenHold, Report};
-use licensing::outcome::{Applied, Kind, Outcome, Rejection};
+use ledger::actor::Actor;
+use ledger::command::{Command, Proposal};
+use ledger::id::{HoldId, HolderKey, LicenseId};
+use ledger::meter::{self, OpenHold, Report};
+use ledger::outcome::{Applied, Kind, Outcome, Rejection};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::shares::QUOTA_FREE_IN;

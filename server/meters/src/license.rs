@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::id::{HoldId, LicenseId, SessionNo, TopUpId};
-use licensing::ledger::Ledger;
-use licensing::meter::{self, MeterAccount, Spender};
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::id::{HoldId, LicenseId, SessionNo, TopUpId};
+use ledger::meter::{self, MeterAccount, Spender};
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -169,7 +169,7 @@ pub(crate) struct Hold {
     /// When what is held is charged, unless the application reports again. An outage of the cluster moves this time.
     charged_at: Timestamp,
     #[serde(skip)]
-    seat: (licensing::id::HolderKey, SessionNo),
+    seat: (ledger::id::HolderKey, SessionNo),
 }
 
 impl Hold {

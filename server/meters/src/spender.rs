@@ -1,11 +1,11 @@
 //! Finds the seat that a call spends for, and words what it is told.
 
-use licensing::id::{ActivationNo, LicenseId, SessionName};
-use licensing::ledger::Ledger;
-use licensing::meter::{self, Spender};
-use licensing::outcome::{Kind, Rejection};
-use licensing::seat::SessionState;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::{ActivationNo, LicenseId, SessionName};
+use ledger::meter::{self, Spender};
+use ledger::outcome::{Kind, Rejection};
+use ledger::seat::SessionState;
+use ledger::version::Feature;
 use trust::{PermitClaims, read_session_signed_by};
 use usher_api::Api;
 use usher_api::http::code::Code;

@@ -1,4 +1,4 @@
-//! Typed access to the ledger's [documents](licensing::document). A caller reads documents, decides, and commits a
+//! Typed access to the ledger's [documents](ledger::document). A caller reads documents, decides, and commits a
 //! [`Transaction`], which fails if a document that it replaces has changed meanwhile.
 //!
 //! Bodies are JSON. A later release may add members with defaults, but must not rename or remove any. Secrets in a body
@@ -6,14 +6,14 @@
 
 use std::collections::BTreeMap;
 
-use licensing::command::{Command, Proposal, Request};
-use licensing::document::{self, AuditNote, Collection, DocumentKey, DocumentWrite, LicenseChange, WriteDocuments};
-use licensing::id::{DocumentId, LicenseId, RequestId, Seq};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::time::Span;
-use licensing::version::Feature;
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::command::{Command, Proposal, Request};
+use ledger::document::{self, AuditNote, Collection, DocumentKey, DocumentWrite, LicenseChange, WriteDocuments};
+use ledger::id::{DocumentId, LicenseId, RequestId, Seq};
+use ledger::outcome::{Outcome, Rejection};
+use ledger::time::Span;
+use ledger::version::Feature;
+use ledger::write::Write;
 use raft::platform::Entropy;
 use raft::{Cluster, ProposeError};
 use serde::Serialize;

@@ -2,7 +2,7 @@
 //! address must be equal.
 
 use icu_normalizer::ComposingNormalizerBorrowed;
-use licensing::people::is_email;
+use ledger::people::is_email;
 
 /// The canonical form of an address: lower case, composed (NFC), and with an internationalised domain in Unicode,
 /// `müller.example` and not `xn--mller-kva.example`. `None` if it is not a valid address.

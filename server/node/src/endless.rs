@@ -2,9 +2,9 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use licensing::document::Collection;
-use licensing::id::DocumentId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::DocumentId;
 use serde::{Deserialize, Serialize};
 use trust::{
     EndlessClaims, RootSet, SigningKey, UnixSeconds, VerifyError, issue_endless_certificate, verify_endless_certificate,

@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use licensing::cluster::Node;
-use licensing::document::Collection;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::cluster::Node;
+use ledger::document::Collection;
 use serde::{Deserialize, Serialize};
 
 use crate::config::ApiUrl;

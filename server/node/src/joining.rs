@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Result, bail};
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 use raft::platform::Platform;
 use raft::{JoinToken, Joiner};
 

@@ -6,13 +6,13 @@
 use std::sync::Arc;
 
 use hmac::{Hmac, KeyInit, Mac};
-use licensing::activation::Part;
-use licensing::command::Request;
-use licensing::id::{
+use ledger::activation::Part;
+use ledger::command::Request;
+use ledger::id::{
     FingerprintHash, HolderKey, LicenseId, ProviderId, RequestId, SecretHash, SessionHash, SubjectHash, decode_base32,
     encode_base32, prefixed_base32,
 };
-use licensing::seat::{HardwareHash, SystemUser};
+use ledger::seat::{HardwareHash, SystemUser};
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 

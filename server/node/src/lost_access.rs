@@ -4,12 +4,12 @@
 //! themselves.
 
 use anyhow::{Context, Result, bail};
-use licensing::cluster::Scope;
-use licensing::command::{Command, Proposal};
-use licensing::id::ApiTokenId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::cluster::Scope;
+use ledger::command::{Command, Proposal};
+use ledger::id::ApiTokenId;
+use ledger::outcome::Outcome;
+use ledger::time::Span;
 use raft::Cluster;
 use raft::platform::Entropy;
 use serde::{Deserialize, Serialize};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId, LicenseId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{CustomerId, DocumentId, LicenseId, PersonId};
+use ledger::outcome::Rejection;
+use ledger::time::At;
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
 //! The root keys that a cluster trusts. They are the roots in its key file, until an owner adds or removes a root.
 
-use licensing::document::Collection;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
 use serde::{Deserialize, Serialize};
 use trust::{KeyId, RootSet};
 

@@ -7,13 +7,13 @@
 
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
-use licensing::catalogue::{Entitlement, OfflineMode};
-use licensing::id::{PersonId, Seq};
-use licensing::ledger::Ledger;
-use licensing::merkle::Frontier;
-use licensing::outcome::Allowance;
-use licensing::site::Site;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::catalogue::{Entitlement, OfflineMode};
+use ledger::id::{PersonId, Seq};
+use ledger::merkle::Frontier;
+use ledger::outcome::Allowance;
+use ledger::site::Site;
+use ledger::time::{At, Span};
 use trust::{
     EndlessClaims, EntitlementValue, FingerprintHash, IssuerClaims, LicenseDates, NameError, PermitClaims, RootSet,
     Seconds, SessionClaims, SessionSigner, SignError, SigningKey, UnixSeconds, UserClaims, UserTokenError, VerifyError,
@@ -389,8 +389,8 @@ pub fn entitlement(value: &Entitlement) -> EntitlementValue {
 
 #[cfg(test)]
 mod tests {
-    use licensing::id::{CustomerId, FingerprintHash, LicenseId, SessionHash, SessionNo};
-    use licensing::time::Span;
+    use ledger::id::{CustomerId, FingerprintHash, LicenseId, SessionHash, SessionNo};
+    use ledger::time::Span;
     use trust::{Expectations, IssuerLimits, PathLength, issue_certificate, verify_session};
     use zeroize::Zeroizing;
 

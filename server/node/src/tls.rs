@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock};
 
-use licensing::id::ClusterId;
+use ledger::id::ClusterId;
 use pasted::{FileError, Wanted, read_pem};
 use raft::platform::BoxStream;
 use raft::{Authority, IdentityError, NodeKey};
@@ -169,7 +169,7 @@ impl ApiTls {
     }
 
     /// When the operator's own certificate expires; `None` if the cluster's CA issues the certificate.
-    pub fn own_until(&self) -> Option<licensing::time::At> {
+    pub fn own_until(&self) -> Option<ledger::time::At> {
         matches!(self.source, Source::Files(_)).then(|| crate::x509::expiry(&self.certificate()))?
     }
 

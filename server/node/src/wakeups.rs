@@ -5,9 +5,9 @@
 
 use std::time::Duration;
 
-use licensing::document::Collection;
-use licensing::id::Seq;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::Seq;
 use raft::Cluster;
 use tokio::time::{sleep, timeout};
 

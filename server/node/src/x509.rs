@@ -1,6 +1,6 @@
 //! Reads a TLS certificate's expiry and host names, as a client would.
 
-use licensing::time::At;
+use ledger::time::At;
 use rustls::client::verify_server_name;
 use rustls::server::ParsedCertificate;
 use rustls_pki_types::{CertificateDer, ServerName};

@@ -1,7 +1,7 @@
 //! The parts of the vendor's branding that are documents: its links and its logo.
 
-use licensing::document::Collection;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
 use serde::{Deserialize, Serialize};
 use usher_api::BASE;
 use usher_node::documents::{self, Document, ONLY};

@@ -1,6 +1,6 @@
 //! The personal data in the outboxes.
 
-use licensing::id::DocumentId;
+use ledger::id::DocumentId;
 use serde_json::{Value, json};
 use usher_api::Timestamp;
 use usher_node::documents::CommitError;

@@ -3,13 +3,13 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::cluster::ApiToken;
-use licensing::document::DocumentKey;
-use licensing::id::DocumentId;
-use licensing::ledger::Ledger;
-use licensing::people::Role;
-use licensing::site::AT_SITE;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::cluster::ApiToken;
+use ledger::document::DocumentKey;
+use ledger::id::DocumentId;
+use ledger::people::Role;
+use ledger::site::AT_SITE;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::access::Vendor::{Owner, Support};

@@ -7,15 +7,15 @@
 use std::sync::Arc;
 
 use futures::future::try_join_all;
-use licensing::catalogue::{LicenseStatus, UpdateCustomer};
-use licensing::command::{Command, Proposal};
-use licensing::erasure::{ERASED_CUSTOMER, Erase, Personal, RECORDS_MAX};
-use licensing::id::CustomerId;
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::seat::ENDED_AT_ONCE_MAX;
-use licensing::sharing::{LicenseRules, Rules, Subject};
-use licensing::site::NOT_GRANTED;
+use ledger::Ledger;
+use ledger::catalogue::{LicenseStatus, UpdateCustomer};
+use ledger::command::{Command, Proposal};
+use ledger::erasure::{ERASED_CUSTOMER, Erase, Personal, RECORDS_MAX};
+use ledger::id::CustomerId;
+use ledger::outcome::{Outcome, Rejection};
+use ledger::seat::ENDED_AT_ONCE_MAX;
+use ledger::sharing::{LicenseRules, Rules, Subject};
+use ledger::site::NOT_GRANTED;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::problem::ApiError;

@@ -1,14 +1,14 @@
 //! The data of a customer or a person as JSON. It has no passwords, keys or other secrets.
 
-use licensing::activation::Activation;
-use licensing::audit::{AuditEvent, AuditLeaf};
-use licensing::catalogue::{Customer, License, LicenseStatus};
-use licensing::command::Command;
-use licensing::id::{DocumentId, encode_base32};
-use licensing::meter::TopUp;
-use licensing::people::{Identity, IdentityProvider, Login, Person, User};
-use licensing::seat::{Assignment, ClientInfo, Session};
-use licensing::sharing::{LicenseRules, Requester, Subject, Ticket};
+use ledger::activation::Activation;
+use ledger::audit::{AuditEvent, AuditLeaf};
+use ledger::catalogue::{Customer, License, LicenseStatus};
+use ledger::command::Command;
+use ledger::id::{DocumentId, encode_base32};
+use ledger::meter::TopUp;
+use ledger::people::{Identity, IdentityProvider, Login, Person, User};
+use ledger::seat::{Assignment, ClientInfo, Session};
+use ledger::sharing::{LicenseRules, Requester, Subject, Ticket};
 use serde_json::{Value, json};
 use usher_api::auth::role::RoleName;
 use usher_api::http::meter::Balance;

@@ -4,15 +4,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-use licensing::actor::Actor;
-use licensing::audit::{AuditEvent, LeafV1};
-use licensing::catalogue::LicenseSetting;
-use licensing::cluster::Scope;
-use licensing::command::{About, Command};
-use licensing::erasure::{ERASED, ERASED_CUSTOMER, TextHash};
-use licensing::id::{ActivationNo, ApiTokenId, CustomerId, HolderKey, LicenseId, ProviderId, SessionNo, SubjectHash};
-use licensing::meter::{Balance, MeterChange, MeterEvent};
-use licensing::seat::EndCause;
+use ledger::actor::Actor;
+use ledger::audit::{AuditEvent, LeafV1};
+use ledger::catalogue::LicenseSetting;
+use ledger::cluster::Scope;
+use ledger::command::{About, Command};
+use ledger::erasure::{ERASED, ERASED_CUSTOMER, TextHash};
+use ledger::id::{ActivationNo, ApiTokenId, CustomerId, HolderKey, LicenseId, ProviderId, SessionNo, SubjectHash};
+use ledger::meter::{Balance, MeterChange, MeterEvent};
+use ledger::seat::EndCause;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_node::keyed_hash::LookupKey;

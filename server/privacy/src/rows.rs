@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use licensing::activation::Activation;
-use licensing::catalogue::{Customer, License};
-use licensing::id::{CustomerId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::meter::{Balance, TopUp};
-use licensing::people::{Identity, IdentityProvider, Login, Person, User};
-use licensing::seat::{Assignment, Session};
-use licensing::sharing::{Holding, LicenseRules, Rules, Subject, Ticket};
+use ledger::Ledger;
+use ledger::activation::Activation;
+use ledger::catalogue::{Customer, License};
+use ledger::id::{CustomerId, LicenseId};
+use ledger::meter::{Balance, TopUp};
+use ledger::people::{Identity, IdentityProvider, Login, Person, User};
+use ledger::seat::{Assignment, Session};
+use ledger::sharing::{Holding, LicenseRules, Rules, Subject, Ticket};
 use usher_api::Api;
 use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::text::accent_forms;

@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 
-use licensing::audit::{AuditLeaf, AuditRecord, LeafV1};
+use ledger::audit::{AuditLeaf, AuditRecord, LeafV1};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 

@@ -4,12 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-use licensing::audit::{AuditEvent, LeafV1};
-use licensing::command::Command;
-use licensing::id::{CustomerId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::people::is_email;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, LeafV1};
+use ledger::command::Command;
+use ledger::id::{CustomerId, PersonId};
+use ledger::outcome::Kind;
+use ledger::people::is_email;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;

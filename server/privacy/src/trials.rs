@@ -4,14 +4,14 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use licensing::audit::{AuditEvent, AuditLeaf, Topic};
-use licensing::command::Proposal;
-use licensing::erasure::Personal;
-use licensing::history::days_before;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, AuditLeaf, Topic};
+use ledger::command::Proposal;
+use ledger::erasure::Personal;
+use ledger::history::days_before;
+use ledger::id::LicenseId;
+use ledger::time::At;
+use ledger::version::Feature;
 use storage::checkpoint::Order;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;

@@ -2,10 +2,10 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::audit::{AuditEvent, Topic};
-use licensing::id::{LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::meter::{Balance, MeterEvent};
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, Topic};
+use ledger::id::{LicenseId, PlanId};
+use ledger::meter::{Balance, MeterEvent};
 use serde::{Deserialize, Serialize};
 use storage::checkpoint::Order;
 use usher_api::Api;

@@ -1,8 +1,8 @@
 //! The licenses whose records a list shows.
 
-use licensing::catalogue::License;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::id::LicenseId;
 use usher_api::auth::caller::Caller;
 use usher_api::http::id::{self, Id};
 use usher_api::http::text::Handle;

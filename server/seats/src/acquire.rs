@@ -3,11 +3,11 @@
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
-use licensing::command::{Command, Proposal};
-use licensing::id::SecretHash;
-use licensing::ledger::Ledger;
-use licensing::outcome::{Applied, Outcome, Rejection};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::{Command, Proposal};
+use ledger::id::SecretHash;
+use ledger::outcome::{Applied, Outcome, Rejection};
+use ledger::version::Feature;
 use serde::Serialize;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::extract::FrequentJson;

@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
-use licensing::command::{Command, Proposal};
-use licensing::history::Refusal;
-use licensing::id::{HolderKey, LicenseId, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::seat::{Detail, Preview};
+use ledger::Ledger;
+use ledger::command::{Command, Proposal};
+use ledger::history::Refusal;
+use ledger::id::{HolderKey, LicenseId, SessionNo};
+use ledger::outcome::Kind;
+use ledger::seat::{Detail, Preview};
 use raft::ProposeError;
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;

@@ -1,10 +1,10 @@
 //! The steps between the ledger's grant of an acquire and the response.
 
-use licensing::activation::{EndActivation, Mover};
-use licensing::command::Command;
-use licensing::id::{ActivationNo, LicenseId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Applied, Kind, Outcome};
+use ledger::Ledger;
+use ledger::activation::{EndActivation, Mover};
+use ledger::command::Command;
+use ledger::id::{ActivationNo, LicenseId, SecretHash};
+use ledger::outcome::{Applied, Kind, Outcome};
 use raft::ProposeError;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;

@@ -4,8 +4,8 @@
 //! may have lost a purchase, a renewal or an assignment, so for a day such a refusal is reported as a temporary
 //! failure.
 
-use licensing::ledger::Ledger;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::time::Span;
 use usher_api::Api;
 use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;

@@ -2,11 +2,11 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::id::{Seq, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Allowance, Rejection};
-use licensing::seat::SessionState;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::id::{Seq, SessionNo};
+use ledger::outcome::{Allowance, Rejection};
+use ledger::seat::SessionState;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
-use licensing::id::{LicenseId, SecretHash, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail};
-use licensing::sharing::Counts;
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::command::{Command, Proposal};
+use ledger::id::{LicenseId, SecretHash, SessionNo};
+use ledger::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail};
+use ledger::sharing::Counts;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_api::http::seat_text::SessionSecret;

@@ -2,8 +2,8 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
+use ledger::Ledger;
+use ledger::outcome::Kind;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::extract::Json;

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use licensing::id::SessionHash;
-use licensing::seat::ClientInfo;
+use ledger::id::SessionHash;
+use ledger::seat::ClientInfo;
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 use usher_api::http::problem::ApiError;

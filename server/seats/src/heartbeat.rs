@@ -2,8 +2,8 @@
 
 use axum::extract::State;
 use axum::response::Response;
-use licensing::id::SessionNo;
-use licensing::outcome::Kind;
+use ledger::id::SessionNo;
+use ledger::outcome::Kind;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::http::extract::FrequentJson;

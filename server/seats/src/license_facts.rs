@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::License;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::id::LicenseId;
+use ledger::time::At;
+use ledger::version::Feature;
 use usher_api::Api;
 use usher_api::http::activation_refusals::{client_too_old, variables_not_allowed, wrong_product};
 use usher_api::http::code::Code;

@@ -1,10 +1,10 @@
 //! Finds the license of a key, and explains a key that no license has.
 
-use licensing::catalogue::License;
-use licensing::id::{LicenseId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::id::{LicenseId, SecretHash};
+use ledger::outcome::Kind;
+use ledger::version::Feature;
 use pasted::{Fault, LicenseKey};
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;

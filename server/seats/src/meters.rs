@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::LicenseId;
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -1,10 +1,10 @@
 //! Builds the error for a rejection, including the list of the license's computers. The list is added here and not in
 //! the ledger, because the ledger's results are hashed and must not change.
 
-use licensing::activation::Activation;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
+use ledger::Ledger;
+use ledger::activation::Activation;
+use ledger::id::LicenseId;
+use ledger::outcome::Rejection;
 use usher_api::Api;
 use usher_api::http::code::Code;
 use usher_api::http::license_refusal::worded;

@@ -2,10 +2,10 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::command::{Command, Proposal};
+use ledger::outcome::{Outcome, Rejection};
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::http::extract::FrequentJson;

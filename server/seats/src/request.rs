@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use licensing::seat::ClientInfo;
+use ledger::seat::ClientInfo;
 use serde::Deserialize;
 use usher_api::http::counts::CountsBody;
 use usher_api::http::extract::maybe_object;

@@ -3,10 +3,10 @@
 
 use std::fmt::Display;
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::people::{EMAIL_CHARS_MAX, IdentityProvider, Person, User};
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::people::{EMAIL_CHARS_MAX, IdentityProvider, Person, User};
+use ledger::time::Span;
 use trust::{UserTokenError, is_artefact};
 use usher_api::Api;
 use usher_api::http::code::Code;

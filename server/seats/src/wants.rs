@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::seat::Detail;
-use licensing::sharing::{Counts, Facts};
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::seat::Detail;
+use ledger::sharing::{Counts, Facts};
 use usher_api::http::middleware::UnknownClient;
 use usher_licenses::sharing::facts;
 use usher_node::listener::Peer;

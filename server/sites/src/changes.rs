@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::ledger::Ledger;
-use licensing::sharing::listed;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::sharing::listed;
+use ledger::time::At;
 use serde::Serialize;
 use trust::{GrantClaims, GrantedLicense, GrantedUnits, UnixSeconds, read_grant_unverified, root_of_grant};
 use usher_api::counting::UNLIMITED;

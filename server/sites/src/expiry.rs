@@ -1,7 +1,7 @@
 //! Warnings before a grant ends.
 
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::time::{At, Span};
 use usher_api::http::time::Timestamp;
 
 /// How many days before the end a new warning is given.

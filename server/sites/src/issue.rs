@@ -1,10 +1,10 @@
 //! Signs a grant.
 
 use anyhow::{Context, Result, ensure};
-use licensing::id::LicenseId;
-use licensing::site::GrantedLicense;
-use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use ledger::id::LicenseId;
+use ledger::site::GrantedLicense;
+use ledger::time::{At, Span};
+use ledger::version::ClusterVersion;
 use trust::{GRANT_LICENSES_MAX, GrantClaims, IssuerClaims, SigningKey, issue_grant};
 use usher_node::signer::{point, seconds};
 

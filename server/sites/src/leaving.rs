@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use trust::GrantClaims;
 use usher_node::documents::{self, Stored, Transaction};

@@ -1,6 +1,6 @@
 //! Sites: customers' clusters that run under a vendor's grant. `docs/sell/sites.md` describes the procedure.
 //!
-//! The files are defined in `trust`, and `licensing` enforces the limits. At the site, `request` proves how the audit log
+//! The files are defined in `trust`, and `ledger` enforces the limits. At the site, `request` proves how the audit log
 //! has continued, and `expiry` warns of the end. At the vendor, `lineage` checks that proof, `fitting` decides what
 //! the site can take, `issue` signs the grant, and `record` remembers it; [`offline`] does the same without a cluster.
 //! [`changes`] says who gains and loses by a grant, and [`leaving`] keeps a dropped license at its site for a while.

@@ -1,9 +1,9 @@
 //! Decides whether a request comes from the same copy of a site as the one before.
 
 use anyhow::{Result, ensure};
-use licensing::consistency::is_consistent;
-use licensing::merkle::TreeHash;
-use licensing::version::ClusterVersion;
+use ledger::consistency::is_consistent;
+use ledger::merkle::TreeHash;
+use ledger::version::ClusterVersion;
 use serde::{Deserialize, Serialize};
 use trust::{GrantClaims, KeyId, PublicKey, RequestClaims, Seconds, SiteState, UnixSeconds};
 use utoipa::ToSchema;

@@ -1,8 +1,8 @@
 //! Meters at sites. A grant has only the unlimited ones, so spending any other fails there.
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::version::Feature;
 use trust::{GrantClaims, GrantedLicense};
 
 use crate::terms::active;

@@ -1,10 +1,10 @@
 //! Compares the vendor's licenses with the last grants of their sites, so that the vendor learns of a problem when it
 //! changes a license, and not at the next renewal.
 
-use licensing::catalogue::PlanSetting;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::catalogue::PlanSetting;
+use ledger::id::LicenseId;
+use ledger::time::At;
 use trust::{GrantClaims, GrantedLicense};
 use usher_api::Api;
 use usher_api::http::time::Timestamp;

@@ -1,11 +1,11 @@
 //! Issues a grant with the root key, without a cluster. The site's last grant takes the place of the vendor's records.
 
 use anyhow::{Context, Result, bail};
-use licensing::catalogue::{Entitlements, PlanSettings};
-use licensing::id::{LicenseId, PlanId, ProductId};
-use licensing::site::{GrantedLicense, GrantedTerms, Named};
-use licensing::time::At;
-use licensing::version::ClusterVersion;
+use ledger::catalogue::{Entitlements, PlanSettings};
+use ledger::id::{LicenseId, PlanId, ProductId};
+use ledger::site::{GrantedLicense, GrantedTerms, Named};
+use ledger::time::At;
+use ledger::version::ClusterVersion;
 use serde::Deserialize;
 use trust::{
     GrantClaims, IssuerClaims, IssuerLimits, PathLength, RootSet, SigningKey, issue_certificate, read_grant_unverified,

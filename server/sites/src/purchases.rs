@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
-use licensing::sharing::{COUNT_MAX, Counts, Unit};
-use licensing::site::{GrantedAddition, GrantedLicense};
-use licensing::time::At;
+use ledger::sharing::{COUNT_MAX, Counts, Unit};
+use ledger::site::{GrantedAddition, GrantedLicense};
+use ledger::time::At;
 use usher_api::counting::UNLIMITED;
 use usher_node::signer::{point, seconds};
 

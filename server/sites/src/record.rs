@@ -1,8 +1,8 @@
 //! What the vendor's cluster stores about its sites. Each site has at least one license, which bounds their number.
 
-use licensing::document::Collection;
-use licensing::id::{ClusterId, DocumentId, LicenseId};
-use licensing::time::{At, Span};
+use ledger::document::Collection;
+use ledger::id::{ClusterId, DocumentId, LicenseId};
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::Document;
 

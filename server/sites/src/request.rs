@@ -7,11 +7,11 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result};
-use licensing::audit::AuditLeaf;
-use licensing::document::Collection;
-use licensing::id::Seq;
-use licensing::ledger::Ledger;
-use licensing::merkle::TreeHash;
+use ledger::Ledger;
+use ledger::audit::AuditLeaf;
+use ledger::document::Collection;
+use ledger::id::Seq;
+use ledger::merkle::TreeHash;
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 use trust::{

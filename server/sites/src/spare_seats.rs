@@ -1,10 +1,10 @@
 //! Granted seats and units that no pool has. A smaller grant shrinks the pools, and a larger one does not grow them again.
 
-use licensing::catalogue::LicenseStatus;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::sharing::listed;
-use licensing::site::{Allotment, GrantedAddition};
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::LicenseId;
+use ledger::sharing::listed;
+use ledger::site::{Allotment, GrantedAddition};
 use usher_api::counting::UNLIMITED;
 use usher_api::http::time::Timestamp;
 

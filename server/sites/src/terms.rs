@@ -1,12 +1,12 @@
 //! Converts the licenses of a grant between the types of the ledger and the claims of the file.
 
-use licensing::activation::ActivationTerms;
-use licensing::catalogue::{Entitlement, HolderPolicy, License, LicenseStatus, OfflineMode, PlanSettings, PlanTerms};
-use licensing::id::{LicenseId, PlanId, ProductId};
-use licensing::ledger::Ledger;
-use licensing::meter::{Meter, Period};
-use licensing::site::{GrantedAddition, GrantedLicense, GrantedTerms, Named};
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::activation::ActivationTerms;
+use ledger::catalogue::{Entitlement, HolderPolicy, License, LicenseStatus, OfflineMode, PlanSettings, PlanTerms};
+use ledger::id::{LicenseId, PlanId, ProductId};
+use ledger::meter::{Meter, Period};
+use ledger::site::{GrantedAddition, GrantedLicense, GrantedTerms, Named};
+use ledger::time::{At, Span};
 use trust::{EntitlementValue, GrantedActivation, GrantedLicense as Claims, Holder, MeterPeriod, NameError};
 use usher_node::signer::{entitlement, offline, point, seconds};
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use licensing::catalogue::License;
-use licensing::ledger::Ledger;
-use licensing::sharing::{CountedFeature, Counting, Unit, UnitTerms};
-use licensing::site::GrantedAddition;
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::sharing::{CountedFeature, Counting, Unit, UnitTerms};
+use ledger::site::GrantedAddition;
 use trust::{GrantedFeature, GrantedUnit, GrantedUnits};
 use usher_node::signer::{point, seconds};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, bail};
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use trust::{Artefact, GrantClaims, GrantedAddition, GrantedLicense, LicenseUsage, SiteState, UsageClaims, UsedHour};

@@ -2,9 +2,9 @@
 //! optional, because earlier releases do not send them.
 
 use futures::future::join_all;
-use licensing::cluster::Node;
-use licensing::id::NodeId;
-use licensing::time::{At, Span};
+use ledger::cluster::Node;
+use ledger::id::NodeId;
+use ledger::time::{At, Span};
 use raft::{Cluster, SupportedVersion};
 use serde::{Deserialize, Deserializer, Serialize};
 use usher_api::ApiConfig;

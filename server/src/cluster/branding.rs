@@ -1,10 +1,10 @@
 //! The vendor's branding. It can be read without authentication, because the sign-in page shows it.
 
 use axum::extract::State;
-use licensing::catalogue::SetBranding;
-use licensing::command::Command;
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::SetBranding;
+use ledger::command::Command;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -3,8 +3,8 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::time::{At, Span};
+use ledger::command::Command;
+use ledger::time::{At, Span};
 use raft::STEP_UNPROVEN_MAX;
 use serde::Deserialize;
 use usher_api::Api;

@@ -2,7 +2,7 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::version::Feature;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use trust::verify_endless_certificate;
 use usher_api::Api;

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use licensing::cluster::ApiToken;
-use licensing::id::ApiTokenId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::cluster::ApiToken;
+use ledger::id::ApiTokenId;
+use ledger::time::{At, Span};
 use raft::ClusterStatus;
 use serde::Serialize;
 use usher_api::auth::api_token::is_stopped;

@@ -2,11 +2,11 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::id::JoinTokenId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::JoinTokenId;
+use ledger::outcome::Kind;
+use ledger::time::Span;
 use raft::{JoinToken as TokenText, join_secret_hash};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -39,12 +39,12 @@ pub(crate) struct JoinToken {
 }
 
 impl JoinToken {
-    fn of(token: &licensing::cluster::JoinToken) -> Self {
+    fn of(token: &ledger::cluster::JoinToken) -> Self {
         Self {
             id: Id(token.id),
             created_at: Timestamp(token.created_at),
             expires_at: Timestamp(token.expires_at),
-            used_by: token.used_by.map(licensing::id::NodeId::get),
+            used_by: token.used_by.map(ledger::id::NodeId::get),
         }
     }
 }
@@ -94,7 +94,7 @@ pub(crate) async fn list_join_tokens(
         &api,
         query.limit,
         query.cursor,
-        |_, token: &licensing::cluster::JoinToken| Some(JoinToken::of(token)),
+        |_, token: &ledger::cluster::JoinToken| Some(JoinToken::of(token)),
     )
     .await
 }

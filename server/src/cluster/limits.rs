@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Hour, Span};
+use ledger::Ledger;
+use ledger::time::{At, Hour, Span};
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,12 +2,12 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::cluster::Node;
-use licensing::command::Command;
-use licensing::id::NodeId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::cluster::Node;
+use ledger::command::Command;
+use ledger::id::NodeId;
+use ledger::outcome::Kind;
+use ledger::time::At;
 use pasted::name;
 use raft::{ClusterStatus, Member};
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 use raft::{Cluster, ClusterStatus, Member};
 use tokio::time::timeout;
 use usher_node::acme::Cause;

@@ -1,7 +1,7 @@
 //! Warns about loans that still hold a seat after their end date, because of an outage or a restore.
 
-use licensing::ledger::Ledger;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::time::Span;
 
 /// Returns a warning if loans are overdue. The cluster does not free their seats, because its clock may be wrong.
 pub(super) fn warning(ledger: &Ledger) -> Option<String> {

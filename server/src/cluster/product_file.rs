@@ -1,8 +1,8 @@
 //! The file that a vendor embeds in an application.
 
 use axum::extract::State;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
+use ledger::Ledger;
+use ledger::outcome::Kind;
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

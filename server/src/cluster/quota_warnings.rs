@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::LicenseId;
 use usher_node::limits::quota::{SESSION_BYTES, Space, beyond_seats, seats_of};
 
 /// The maximum number of licenses that one kind of warning names.

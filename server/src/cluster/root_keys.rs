@@ -1,7 +1,7 @@
 //! The vendor's public root keys: shows them to developers who set up an application, and rotates them to a new root.
 
 use axum::extract::State;
-use licensing::version::Feature;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use trust::{KeyId, RootSet, verify_chain_undated, verify_endless_certificate};

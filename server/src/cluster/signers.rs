@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use licensing::id::NodeId;
-use licensing::time::At;
+use ledger::id::NodeId;
+use ledger::time::At;
 use raft::{Cluster, ClusterStatus, STEP_UNPROVEN_MAX};
 use usher_api::{Api, Timestamp, clocks};
 use usher_node::signer::{Signer, is_dated_after, is_of_site};

@@ -2,10 +2,10 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::ledger::Ledger;
-use licensing::time::Span;
-use licensing::version::ClusterVersion;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::time::Span;
+use ledger::version::ClusterVersion;
 use raft::{Cluster, SupportedVersion};
 use serde::Serialize;
 use usher_api::Api;

@@ -14,7 +14,7 @@ use axum::http::header::{
 };
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
-use licensing::id::encode_base32;
+use ledger::id::encode_base32;
 use raft::platform::Entropy;
 use web_ui::{Asset, INDEX, NONCE};
 

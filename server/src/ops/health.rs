@@ -3,10 +3,10 @@
 use std::fmt;
 use std::time::Duration;
 
-use licensing::cluster::Node;
-use licensing::id::ClusterId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::cluster::Node;
+use ledger::id::ClusterId;
+use ledger::time::At;
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::DescriptorEncoder;
 use prometheus_client::metrics::MetricType;

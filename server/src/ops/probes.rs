@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 use raft::platform::Platform;
 use raft::{Cluster, Notice};
 use storage::disk::Lane;

@@ -4,7 +4,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::text::{encode_eof, encode_registry};
 use prometheus_client::encoding::{DescriptorEncoder, EncodeMetric, MetricEncoder, NoLabelSet};

@@ -8,9 +8,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::command::{Command, Proposal};
-use licensing::outcome::{Outcome, Rejection};
-use licensing::version::Feature;
+use ledger::command::{Command, Proposal};
+use ledger::outcome::{Outcome, Rejection};
+use ledger::version::Feature;
 use raft::Cluster;
 use raft::platform::{Entropy, Platform};
 use usher_node::documents::CommitError;

@@ -4,11 +4,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::command::{Command, Proposal};
-use licensing::id::NodeId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::{Command, Proposal};
+use ledger::id::NodeId;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use raft::{Cluster, ClusterStatus};
 use tokio::time::{Instant, interval, sleep};
 use usher_api::clocks::{behind, cluster_notice, needs_confirmation};

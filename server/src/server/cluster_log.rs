@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 use raft::{Cluster, ClusterStatus};
 use tokio::time::sleep;
 use usher_node::metrics::Metrics;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use licensing::time::Span;
+use ledger::time::Span;
 use raft::platform::Platform;
 use raft::{Cluster, Discovery, Identity, NodeConfig, Tuning};
 use usher_node::acme::{AcmeSettings, PublicCertificates};

@@ -4,7 +4,7 @@ use std::num::NonZeroUsize;
 use std::time::Duration;
 
 use backup::Retention;
-use licensing::time::Span;
+use ledger::time::Span;
 use raft::Discovery;
 use usher_node::acme::AcmeSettings;
 use usher_node::backups::BackupSettings;

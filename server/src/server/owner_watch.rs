@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use licensing::time::{At, Span};
+use ledger::time::{At, Span};
 use usher_api::Api;
 use usher_node::outbox::Worker;
 use usher_notices::mail::owners::{self, Watch};

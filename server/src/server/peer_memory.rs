@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 use raft::Cluster;
 use usher_node::limits::disk::SHORT_BYTES;
 use usher_node::limits::memory::{Memory, Others, stored_bytes};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use licensing::time::At;
+use ledger::time::At;
 use raft::Cluster;
 use raft::platform::{Clock, SystemClock};
 use tokio::signal::unix::Signal;

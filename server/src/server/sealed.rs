@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow};
-use licensing::id::NodeId;
+use ledger::id::NodeId;
 use raft::platform::Platform;
 use raft::{Cluster, Node};
 use tokio::sync::watch;

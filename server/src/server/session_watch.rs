@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::time::Span;
+use ledger::time::Span;
 use raft::Cluster;
 use tokio::time::{Instant, sleep};
 use usher_node::metrics::Metrics;

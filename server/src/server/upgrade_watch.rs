@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use licensing::command::{Command, Proposal};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::time::Span;
-use licensing::version::ClusterVersion;
+use ledger::Ledger;
+use ledger::command::{Command, Proposal};
+use ledger::outcome::Outcome;
+use ledger::time::Span;
+use ledger::version::ClusterVersion;
 use raft::Cluster;
 use tokio::time::sleep;
 

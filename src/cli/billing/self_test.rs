@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use anyhow::anyhow;
 use clap::Args;
-use licensing::time::At;
+use ledger::time::At;
 use raft::platform::{Clock, SystemClock, SystemEntropy};
 use serde_json::json;
 use tokio::signal::unix::{SignalKind, signal};

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use anyhow::{anyhow, ensure};
 use clap::Args;
-use licensing::cluster::EpochCause;
-use licensing::time::At;
+use ledger::cluster::EpochCause;
+use ledger::time::At;
 use raft::platform::Platform;
 use serde_json::json;
 use storage::Directory;

@@ -1,6 +1,6 @@
 //! The API's TLS certificate, and the chain from the vendor's root to the cluster's signing key.
 
-use licensing::time::{At, Span};
+use ledger::time::{At, Span};
 use usher_api::Timestamp;
 use usher_node::acme::Cause;
 use usher_node::config::TlsMode;

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use licensing::time::At;
+use ledger::time::At;
 use raft::platform::{Clock, SystemClock};
 use usher_node::config::Config;
 use usher_node::keys::{KeyFile, Keys, TOKEN_FILE};

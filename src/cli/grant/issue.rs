@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result};
 use clap::Args;
 use jiff::Timestamp;
-use licensing::time::At;
+use ledger::time::At;
 use raft::platform::{Clock, SystemClock};
 use serde_json::json;
 use usher_node::vendor_root;

@@ -1,7 +1,7 @@
 //! `usher license remove-user`: everything that must happen when a person leaves.
 
 use clap::Args;
-use licensing::sharing::REMOVED_USERS as GROUP;
+use ledger::sharing::REMOVED_USERS as GROUP;
 use serde::Serialize;
 use serde_json::json;
 

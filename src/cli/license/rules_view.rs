@@ -67,7 +67,7 @@ const LACKED: [(Names, &str); 5] = [
 fn hits_missing(rule: &Rule, list: Names) -> bool {
     let names = list(&rule.r#match());
     !names.is_empty()
-        && names != [licensing::sharing::REMOVED_USERS]
+        && names != [ledger::sharing::REMOVED_USERS]
         && matches!(rule.effect().as_str(), "deny" | "maximum" | "maximum_each")
 }
 

@@ -1,6 +1,6 @@
 //! Ends the tickets that a job has left in a license's queue.
 
-use licensing::sharing::TICKETS_MAX;
+use ledger::sharing::TICKETS_MAX;
 use serde_json::json;
 
 use crate::client::api::{self, QueuedTicket};

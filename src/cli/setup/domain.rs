@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, anyhow, ensure};
 use backup::{Location, PublicKey};
 use clap::Args;
-use licensing::version::Feature;
+use ledger::version::Feature;
 use serde_json::json;
 use usher_node::config::{ApiUrl, Config, Consent, LETS_ENCRYPT, PublicName};
 

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
-use licensing::id::encode_base32;
+use ledger::id::encode_base32;
 use raft::platform::{Entropy, SystemEntropy};
 use usher_node::config::{Config, DEFAULT_FILE};
 use usher_node::keys::Keys;

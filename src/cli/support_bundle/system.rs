@@ -4,7 +4,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::{fs, io};
 
-use licensing::time::At;
+use ledger::time::At;
 use raft::platform::{Clock, SystemClock};
 use usher_api::Timestamp;
 

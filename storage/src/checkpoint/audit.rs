@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use licensing::audit::AuditRecord;
+use ledger::audit::AuditRecord;
 use redb::{ReadableTable, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
@@ -149,7 +149,7 @@ fn stored(metadata: &impl ReadableTable<&'static str, &'static [u8]>) -> Result<
     };
     let payload = codec::open(Kind::AuditExtent, EXTENT.as_bytes(), wrapped.value())
         .map_err(|broken| broken.of(FILE, "the extent of the audit log"))?;
-    licensing::encoding::decode(payload)
+    ledger::encoding::decode(payload)
         .map(Some)
         .map_err(|error| Error::corrupt(FILE, format!("the extent of the audit log: {error}")))
 }

@@ -7,9 +7,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use licensing::audit::{AuditLeaf, AuditRecord, Topic};
-use licensing::id::Seq;
-use licensing::time::At;
+use ledger::audit::{AuditLeaf, AuditRecord, Topic};
+use ledger::id::Seq;
+use ledger::time::At;
 use redb::{ReadableTable, TableDefinition, WriteTransaction};
 
 use super::audit_leaves::{TABLE, decode, first_leaf};

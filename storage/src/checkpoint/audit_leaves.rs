@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use licensing::audit::{AuditLeaf, AuditRecord};
+use ledger::audit::{AuditLeaf, AuditRecord};
 use redb::{ReadableTable, TableDefinition};
 
 use super::pruned_hashes::Stored;

@@ -3,8 +3,8 @@
 
 use std::ops::Range;
 
-use licensing::audit::AuditRecord;
-use licensing::merkle::Frontier;
+use ledger::audit::AuditRecord;
+use ledger::merkle::Frontier;
 use redb::{ReadableTable, WriteTransaction};
 
 use super::audit_leaves::TABLE;
@@ -44,7 +44,7 @@ impl Segment {
     /// [`Error::Corrupt`] if the segment is damaged.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, Error> {
         let wrapped: Vec<(u64, &[u8])> =
-            licensing::encoding::decode(bytes).map_err(|error| Error::corrupt(NAME, error.to_string()))?;
+            ledger::encoding::decode(bytes).map_err(|error| Error::corrupt(NAME, error.to_string()))?;
         let open = |(index, wrapped): (u64, &[u8])| {
             // Reject absurd indexes. No audit log is that long, and calculating the end of such a record could
             // overflow.

@@ -6,10 +6,10 @@
 //! old enough. Every remaining end therefore has its start, and no record of a live session is deleted, however old it
 //! is.
 
-use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, ClockCorrections};
-use licensing::history::KeptFrom;
-use licensing::id::{Seq, SessionNo};
-use licensing::time::{At, Hour};
+use ledger::audit::{AuditEvent, AuditLeaf, AuditRecord, ClockCorrections};
+use ledger::history::KeptFrom;
+use ledger::id::{Seq, SessionNo};
+use ledger::time::{At, Hour};
 use redb::{ReadableTable, WriteTransaction};
 use serde::{Deserialize, Serialize};
 

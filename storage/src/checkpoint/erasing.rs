@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use licensing::erasure::Erasure;
-use licensing::id::Seq;
-use licensing::row::{Row, RowKey, Table};
+use ledger::erasure::Erasure;
+use ledger::id::Seq;
+use ledger::row::{Row, RowKey, Table};
 use redb::{ReadableTable, WriteTransaction};
 use serde::{Deserialize, Serialize};
 

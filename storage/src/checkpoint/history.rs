@@ -4,10 +4,10 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use licensing::audit::{AuditRecord, ClockCorrections, Topic};
-use licensing::history::UsageHour;
-use licensing::id::{LicenseId, Seq};
-use licensing::time::{At, Hour};
+use ledger::audit::{AuditRecord, ClockCorrections, Topic};
+use ledger::history::UsageHour;
+use ledger::id::{LicenseId, Seq};
+use ledger::time::{At, Hour};
 
 use super::audit::Kept;
 use super::audit_index::Order;

@@ -8,9 +8,9 @@ use std::panic::resume_unwind;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::{self, Scope, ScopedJoinHandle};
 
-use licensing::join::Join;
-use licensing::ledger::{HashedRows, Ledger};
-use licensing::row::Row;
+use ledger::join::Join;
+use ledger::row::Row;
+use ledger::{HashedRows, Ledger};
 
 use super::view::CheckpointPosition;
 use crate::error::Error;
@@ -99,7 +99,7 @@ fn result_of<T>(running: ScopedJoinHandle<'_, T>) -> T {
 mod tests {
     use std::iter::{once, repeat_n};
 
-    use licensing::meta::Meta;
+    use ledger::meta::Meta;
 
     use super::*;
 

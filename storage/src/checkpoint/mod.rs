@@ -34,12 +34,12 @@ use std::fmt;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use licensing::digest::Digest;
-use licensing::id::Seq;
-use licensing::ledger::{Changes, Ledger};
-use licensing::merkle::TreeHash;
-use licensing::row::Row;
-use licensing::version::ClusterVersion;
+use ledger::digest::Digest;
+use ledger::id::Seq;
+use ledger::merkle::TreeHash;
+use ledger::row::Row;
+use ledger::version::ClusterVersion;
+use ledger::{Changes, Ledger};
 
 use crate::disk::{Disk, Lane, guarded, open_or_create, run};
 use crate::error::Error;
@@ -380,11 +380,11 @@ fn cluster_version(changes: &Changes) -> Option<ClusterVersion> {
 
 #[cfg(test)]
 mod tests {
-    use licensing::cluster::{Epoch, EpochCause};
-    use licensing::id::{EpochId, NodeId};
-    use licensing::meta::Meta;
-    use licensing::row::RowKey;
-    use licensing::time::{At, SessionTime};
+    use ledger::cluster::{Epoch, EpochCause};
+    use ledger::id::{EpochId, NodeId};
+    use ledger::meta::Meta;
+    use ledger::row::RowKey;
+    use ledger::time::{At, SessionTime};
 
     use super::*;
     use crate::memory::MemoryDisk;

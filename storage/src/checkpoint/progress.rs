@@ -26,7 +26,7 @@ pub(super) fn stored_in<T: DeserializeOwned>(
     };
     let part = "the progress of a deletion";
     let payload = codec::open(Kind::Dropping, name.as_bytes(), wrapped.value());
-    licensing::encoding::decode(payload.map_err(|broken| broken.of(FILE, part))?)
+    ledger::encoding::decode(payload.map_err(|broken| broken.of(FILE, part))?)
         .map(Some)
         .map_err(|error| Error::corrupt(FILE, format!("{part}: {error}")))
 }

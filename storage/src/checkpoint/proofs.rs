@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use licensing::consistency::proof_ranges;
-use licensing::merkle::{Frontier, TreeHash};
+use ledger::consistency::proof_ranges;
+use ledger::merkle::{Frontier, TreeHash};
 
 use super::StateFile;
 use super::pruned_hashes::Stored;

@@ -1,8 +1,8 @@
 //! The hashes of deleted audit records, which keep the audit tree complete. The hashes of two siblings are merged into
 //! that of their parent, and so on upwards, so a long run of deleted records leaves only a few hashes.
 
-use licensing::audit::AuditRecord;
-use licensing::merkle::TreeHash;
+use ledger::audit::AuditRecord;
+use ledger::merkle::TreeHash;
 use redb::{AccessGuard, ReadableTable, Table};
 
 use super::view::FILE;

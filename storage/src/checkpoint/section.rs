@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use licensing::history::UsageHour;
-use licensing::row::{Row, RowError, RowKey, Table};
-use licensing::version::ClusterVersion;
+use ledger::history::UsageHour;
+use ledger::row::{Row, RowError, RowKey, Table};
+use ledger::version::ClusterVersion;
 use redb::TableDefinition;
 
 use crate::codec::{self, Kind};

@@ -6,11 +6,11 @@
 
 use std::collections::BTreeSet;
 
-use licensing::history::UsageHour;
-use licensing::id::Seq;
-use licensing::ledger::Changes;
-use licensing::row::Row;
-use licensing::time::{At, Hour};
+use ledger::Changes;
+use ledger::history::UsageHour;
+use ledger::id::Seq;
+use ledger::row::Row;
+use ledger::time::{At, Hour};
 use redb::{Database, ReadableDatabase, ReadableTable, TableHandle, WriteTransaction};
 
 use super::audit_segment::{self, Segment};

@@ -6,9 +6,9 @@
 //! everything that it skipped has expired. A session that is live in one snapshot and has ended in the next is handled
 //! by the second snapshot's sweep.
 
-use licensing::audit::{AuditEvent, AuditLeaf};
-use licensing::id::SessionNo;
-use licensing::row::{RowKey, Table};
+use ledger::audit::{AuditEvent, AuditLeaf};
+use ledger::id::SessionNo;
+use ledger::row::{RowKey, Table};
 use redb::{ReadableTable, WriteTransaction};
 use serde::{Deserialize, Serialize};
 

@@ -3,10 +3,10 @@
 
 use std::ops::{Bound, Range};
 
-use licensing::history::UsageHour;
-use licensing::id::LicenseId;
-use licensing::row::{Row, RowKey, Table as Rows};
-use licensing::time::Hour;
+use ledger::history::UsageHour;
+use ledger::id::LicenseId;
+use ledger::row::{Row, RowKey, Table as Rows};
+use ledger::time::Hour;
 use redb::{ReadableTable, Table, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 

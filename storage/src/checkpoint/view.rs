@@ -2,9 +2,9 @@
 
 use std::ops::Bound;
 
-use licensing::audit::ClockCorrections;
-use licensing::meta::Meta;
-use licensing::row::{Row, Table};
+use ledger::audit::ClockCorrections;
+use ledger::meta::Meta;
+use ledger::row::{Row, Table};
 use redb::{ReadOnlyTable, ReadTransaction, ReadableTable, ReadableTableMetadata, TableDefinition, TableError};
 use serde::{Deserialize, Serialize};
 
@@ -56,7 +56,7 @@ impl View {
         };
         let payload = codec::open(Kind::Checkpoint, POSITION_KEY.as_bytes(), wrapped.value())
             .map_err(|broken| broken.of(FILE, "the checkpoint's position"))?;
-        licensing::encoding::decode(payload)
+        ledger::encoding::decode(payload)
             .map(Some)
             .map_err(|error| Error::corrupt(FILE, format!("the checkpoint's position: {error}")))
     }

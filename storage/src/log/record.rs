@@ -53,7 +53,7 @@ impl Record {
     }
 
     pub(super) fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        licensing::encoding::decode(bytes)
+        ledger::encoding::decode(bytes)
             .map_err(|why| Error::corrupt(FILE, format!("a record cannot be decoded: {why}")))
     }
 }

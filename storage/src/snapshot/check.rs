@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::ledger::Ledger;
-use licensing::row::Row;
+use ledger::Ledger;
+use ledger::row::Row;
 
 use super::format::{Frame, Header, Position};
 use crate::checkpoint::{self, Section, WrappedRows};
@@ -152,7 +152,7 @@ fn decoded(name: &str, rows: &WrappedRows) -> Vec<Result<Row, Error>> {
 
 #[cfg(test)]
 mod tests {
-    use licensing::row::Table;
+    use ledger::row::Table;
 
     use super::*;
     use crate::checkpoint::CheckpointPosition;

@@ -10,8 +10,8 @@
 //! Sections are in their fixed order, rows in key order. Audit records are not included: the ledger's meta row contains
 //! the edge of the audit tree, and a node fetches the records in segments from any peer.
 
-use licensing::digest::Digest;
-use licensing::id::ClusterId;
+use ledger::digest::Digest;
+use ledger::id::ClusterId;
 use serde::{Deserialize, Serialize};
 
 use crate::checkpoint::{CheckpointPosition, WrappedRows};
@@ -144,7 +144,7 @@ pub(super) const fn completes_piece(end: u64, new_end: u64) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use licensing::row::Table;
+    use ledger::row::Table;
 
     use super::*;
     use crate::checkpoint::Section;

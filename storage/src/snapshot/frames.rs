@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use licensing::id::ClusterId;
+use ledger::id::ClusterId;
 
 use super::format::{FRAME_BYTES, Frame, Header};
 use crate::checkpoint::{FILE as STATE, Section, View};
@@ -34,7 +34,7 @@ impl Frames {
     }
 
     /// The digest of the ledger.
-    pub(crate) fn digest(&self) -> licensing::digest::Digest {
+    pub(crate) fn digest(&self) -> ledger::digest::Digest {
         self.header.digest()
     }
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use licensing::digest::Digest;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::digest::Digest;
 
 use super::check;
 use super::format::{Header, Position};

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use licensing::id::ClusterId;
+use ledger::id::ClusterId;
 
 use super::check::{CheckedRows, ledger};
 use super::frames::cluster;

@@ -17,8 +17,8 @@ use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use licensing::digest::Digest;
-use licensing::id::ClusterId;
+use ledger::digest::Digest;
+use ledger::id::ClusterId;
 
 use crate::checkpoint::StateFile;
 use crate::disk::{Disk, File, Lane, run};

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use licensing::history::KeptFrom;
+use ledger::history::KeptFrom;
 use storage::Error;
 use storage::archive::{Export, Import, Imported};
 use storage::checkpoint::StateFile;

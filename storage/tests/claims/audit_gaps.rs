@@ -1,6 +1,6 @@
 //! A node fetches the audit records that snapshots skipped, and then reads and deletes history like any other node.
 
-use licensing::history::KeptFrom;
+use ledger::history::KeptFrom;
 use storage::checkpoint::{Segment, StateFile};
 
 use crate::business::{Business, history_of};

@@ -3,35 +3,33 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::activation::{ActivationTerms, CheckPermit, EndActivation, Hardware, Mover, Part, Presented};
-use licensing::actor::Actor;
-use licensing::audit::AuditRecord;
-use licensing::catalogue::{
+use ledger::Ledger;
+use ledger::activation::{ActivationTerms, CheckPermit, EndActivation, Hardware, Mover, Part, Presented};
+use ledger::actor::Actor;
+use ledger::audit::AuditRecord;
+use ledger::catalogue::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Dates, Entitlement, HolderPolicy, OfflineMode, PlanTerms,
     SetBranding, SetLicense, SetPlan, SetPlanUnits,
 };
-use licensing::cluster::{BeginEpoch, EpochCause, FirstNode, NewNode, Scope};
-use licensing::command::{Command, Entry, Proposal, Request};
-use licensing::digest::Digest;
-use licensing::history::{SetRetention, UsageHour};
-use licensing::id::{
+use ledger::cluster::{BeginEpoch, EpochCause, FirstNode, NewNode, Scope};
+use ledger::command::{Command, Entry, Proposal, Request};
+use ledger::digest::Digest;
+use ledger::history::{SetRetention, UsageHour};
+use ledger::id::{
     ActivationNo, ApiTokenId, ClusterId, CustomerId, EpochId, FingerprintHash, HolderKey, JoinTokenId, LicenseId,
     LoginId, PersonId, PlanId, ProductId, ProviderId, RequestId, SecretHash, SessionHash, SessionNo, SubjectHash,
 };
-use licensing::ledger::Ledger;
-use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
-use licensing::people::{
+use ledger::loan::{Borrow, DAYS_ENTITLEMENT};
+use ledger::people::{
     AcceptInvitation, CreateIdentityProvider, CreatePerson, NewInvitation, ProviderKind, ProviderTerms, Role,
     SetProvider, SignIn, SignInByProvider, User,
 };
-use licensing::row::Row;
-use licensing::seat::{
-    Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail, HardwareHash, SystemUser,
-};
-use licensing::sharing::{ChangeUnits, Counting, Unit, UnitChange, UnitTerms};
-use licensing::time::{At, Hour, Span};
-use licensing::version::ClusterVersion;
-use licensing::write::Write;
+use ledger::row::Row;
+use ledger::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail, HardwareHash, SystemUser};
+use ledger::sharing::{ChangeUnits, Counting, Unit, UnitChange, UnitTerms};
+use ledger::time::{At, Hour, Span};
+use ledger::version::ClusterVersion;
+use ledger::write::Write;
 use storage::checkpoint::{Checkpoint, Loaded, StateFile};
 
 use crate::chance::Chance;
@@ -255,7 +253,7 @@ impl Business {
             by: Mover::Portal,
             is_returned: true,
         };
-        let more_seats = licensing::catalogue::UpdateLicense {
+        let more_seats = ledger::catalogue::UpdateLicense {
             id: license(200),
             if_version: None,
             plan: None,
@@ -272,7 +270,7 @@ impl Business {
         };
         let commands = [Command::EndActivation(end), Command::UpdateLicense(more_seats)]
             .into_iter()
-            .chain((0..=licensing::seat::ENDED_AT_ONCE_MAX).map(acquire))
+            .chain((0..=ledger::seat::ENDED_AT_ONCE_MAX).map(acquire))
             .chain([Command::EndSessions { license: license(200) }]);
         self.apply(commands.map(|command| (None, command)).collect());
     }

@@ -4,18 +4,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use licensing::audit::{AuditLeaf, AuditRecord, Topic};
-use licensing::catalogue::{ExtraSeats, OldKey, PlanSetting, PutPlan, ReplaceKey, UpdatePlan};
-use licensing::command::Command;
-use licensing::digest::Digest;
-use licensing::document::{Collection, DocumentKey, DocumentWrite, WriteDocuments};
-use licensing::id::{DocumentId, HoldId, PlanId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::meter::{ChangeMeter, Meter, MeterChange, OpenHold, Period, Spender};
-use licensing::row::Table;
-use licensing::site::InstallGrant;
-use licensing::time::{Hour, Span};
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::audit::{AuditLeaf, AuditRecord, Topic};
+use ledger::catalogue::{ExtraSeats, OldKey, PlanSetting, PutPlan, ReplaceKey, UpdatePlan};
+use ledger::command::Command;
+use ledger::digest::Digest;
+use ledger::document::{Collection, DocumentKey, DocumentWrite, WriteDocuments};
+use ledger::id::{DocumentId, HoldId, PlanId, SecretHash};
+use ledger::meter::{ChangeMeter, Meter, MeterChange, OpenHold, Period, Spender};
+use ledger::row::Table;
+use ledger::site::InstallGrant;
+use ledger::time::{Hour, Span};
+use ledger::write::Write;
 use proptest::prelude::*;
 use storage::Error;
 use storage::checkpoint::{Kept, Loaded, Order, StateFile};
@@ -111,7 +111,7 @@ fn the_random_commands_fill_every_table() {
     }
     assert!(tables.iter().all(|table| table.since().get() == 1));
     // Later versions have other tables for the settings of plans and licenses.
-    business.raise_cluster_version_to(licensing::version::ClusterVersion::V3);
+    business.raise_cluster_version_to(ledger::version::ClusterVersion::V3);
     business.borrow_seat();
     business.acquire_with_hardware_hash();
     business.activate(201);

@@ -7,10 +7,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::audit::{AuditRecord, Topic};
-use licensing::digest::Digest;
-use licensing::history::UsageHour;
-use licensing::time::Hour;
+use ledger::audit::{AuditRecord, Topic};
+use ledger::digest::Digest;
+use ledger::history::UsageHour;
+use ledger::time::Hour;
 use storage::Error;
 use storage::checkpoint::{Order, StateFile};
 use storage::disk::Disk;

@@ -4,13 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafV1, Topic};
-use licensing::command::Command;
-use licensing::consistency::is_consistent;
-use licensing::history::KeptFrom;
-use licensing::id::{PlanId, SessionNo};
-use licensing::merkle::{Frontier, TreeHash};
-use licensing::time::{At, Hour};
+use ledger::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafV1, Topic};
+use ledger::command::Command;
+use ledger::consistency::is_consistent;
+use ledger::history::KeptFrom;
+use ledger::id::{PlanId, SessionNo};
+use ledger::merkle::{Frontier, TreeHash};
+use ledger::time::{At, Hour};
 use proptest::prelude::*;
 use storage::checkpoint::{Gone, Order, StateFile};
 use storage::faulty::FaultyDisk;

@@ -4,10 +4,10 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::audit::Topic;
-use licensing::digest::Digest;
-use licensing::id::ClusterId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::audit::Topic;
+use ledger::digest::Digest;
+use ledger::id::ClusterId;
 use storage::Error;
 use storage::checkpoint::{Order, StateFile};
 use storage::disk::Disk;

@@ -1,6 +1,6 @@
 //! One subscription at Stripe with its invoices. Time is counted in days, and a year has twelve months of 30 days.
 
-use licensing::time::At;
+use ledger::time::At;
 use serde::de::IgnoredAny;
 use serde_json::json;
 use usher_billing::days;

@@ -1,9 +1,9 @@
 //! Runs the steps of an example. After each, the real decisions reconcile the real ledger.
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::outcome::Rejection;
-use licensing::time::Span;
-use licensing::version::ClusterVersion;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::outcome::Rejection;
+use ledger::time::Span;
+use ledger::version::ClusterVersion;
 use usher_billing::days;
 use usher_billing::reconcile::{self, Run};
 use usher_billing::record::Record;

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::catalogue::{CreateCustomer, License, LicenseStatus, UpdateCustomer};
-use licensing::command::Command;
-use licensing::erasure::{ERASED_CUSTOMER, Erase, Personal};
-use licensing::id::{CustomerId, LicenseId};
-use licensing::outcome::Rejection;
-use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use ledger::catalogue::{CreateCustomer, License, LicenseStatus, UpdateCustomer};
+use ledger::command::Command;
+use ledger::erasure::{ERASED_CUSTOMER, Erase, Personal};
+use ledger::id::{CustomerId, LicenseId};
+use ledger::outcome::Rejection;
+use ledger::time::{At, Span};
+use ledger::version::ClusterVersion;
 use usher_bench::splitmix::Chance;
 use usher_billing::one_time::order::{Buys, Order};
 use usher_billing::one_time::payment::{Payment, PaymentState};

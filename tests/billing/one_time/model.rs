@@ -1,8 +1,8 @@
 //! A model of a one-time payment at Stripe. It records each outcome when it happens, whereas usher derives the outcome
 //! from amounts, so the two are independent.
 
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::time::At;
 use serde_json::json;
 use usher_bench::splitmix::Chance;
 use usher_billing::one_time::order::Order;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use licensing::row::Row;
+use ledger::row::Row;
 use serde_json::{Map, Value, json};
 
 use super::{Pool, WAIT, field_of};

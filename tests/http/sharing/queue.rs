@@ -1,6 +1,6 @@
 //! The queue: order, patience, long polls, and tickets that end.
 
-use licensing::time::Span;
+use ledger::time::Span;
 use serde_json::json;
 use usher_node::listener::ServeLimits;
 

@@ -5,13 +5,13 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use licensing::actor::Actor;
-use licensing::command::{Command, Entry, Proposal};
-use licensing::id::{ClusterId, FingerprintHash, HolderKey, LicenseId, NodeId, SessionHash, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::row::Row;
-use licensing::seat::Acquire;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::command::{Command, Entry, Proposal};
+use ledger::id::{ClusterId, FingerprintHash, HolderKey, LicenseId, NodeId, SessionHash, SessionNo};
+use ledger::row::Row;
+use ledger::seat::Acquire;
+use ledger::time::{At, Span};
 use raft::fuzzing::{Message, Stored};
 use raft::platform::Entropy;
 use raft::{Authority, JoinToken, NodeKey};
@@ -155,7 +155,7 @@ fn signed() -> Vec<Seed> {
     seeds.push(("root_file", "key.json".to_owned(), key.to_json().as_bytes().to_vec()));
     let token = JoinToken {
         cluster: CLUSTER,
-        id: licensing::id::JoinTokenId::from_bytes([1; 10]),
+        id: ledger::id::JoinTokenId::from_bytes([1; 10]),
         secret: [2; 16],
         ca_hash: [3; 32],
     };
@@ -182,7 +182,7 @@ const START: At = At::from_ms(1_795_341_600_000);
 
 /// Reads a file of frozen encodings, and returns the name and bytes of each example.
 fn frozen(file: &str) -> Vec<(String, Vec<u8>)> {
-    let path = fuzz().join(format!("../../licensing/tests/frozen/{file}.hex"));
+    let path = fuzz().join(format!("../../ledger/tests/frozen/{file}.hex"));
     let text = std::fs::read_to_string(path).expect("the frozen bytes are there");
     let line = |line: &str| {
         let (name, hex) = line.split_once(' ').expect("a line has a name and bytes");
@@ -380,7 +380,7 @@ fn stored() -> Vec<Seed> {
                 .find(|(name, _)| *name == format!("{table}.{part}"))
         };
         let ((_, key), (_, row)) = row("key").zip(row("row")).expect("every table has an example");
-        let number = licensing::row::Table::ALL.into_iter().find(|one| one.name() == table);
+        let number = ledger::row::Table::ALL.into_iter().find(|one| one.name() == table);
         let key = [&[number.expect("it is a table").number()], &key[..]].concat();
         seeds.extend(value(StoredValue::Row, table, &key, &row));
     }

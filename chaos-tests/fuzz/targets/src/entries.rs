@@ -3,11 +3,11 @@
 //! Property: `apply` returns an outcome for every command. Afterwards all rules for ledgers and steps hold, and a
 //! ledger that is loaded from its rows before each entry gives the same answers and digest as the one in memory.
 
-use licensing::audit::AuditLeaf;
-use licensing::command::Entry;
-use licensing::invariants::{Before, Step, check_ledger, check_step};
-use licensing::ledger::Ledger;
-use licensing::row::Row;
+use ledger::Ledger;
+use ledger::audit::AuditLeaf;
+use ledger::command::Entry;
+use ledger::invariants::{Before, Step, check_ledger, check_step};
+use ledger::row::Row;
 
 use crate::memory::bounded;
 

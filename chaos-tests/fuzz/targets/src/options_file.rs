@@ -2,7 +2,7 @@
 //!
 //! Property: its line ends change nothing, its rules name only its groups, and they reserve no more than the license has.
 
-use licensing::sharing::{Counter, Counting, Effect, Subject, Unit, UnitTerms};
+use ledger::sharing::{Counter, Counting, Effect, Subject, Unit, UnitTerms};
 use usher_licenses::sharing::options::{Target, translate};
 
 use crate::memory::within;

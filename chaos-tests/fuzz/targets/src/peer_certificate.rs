@@ -2,7 +2,7 @@
 //!
 //! Property: it is accepted or rejected, and the result does not depend on the node that it is compared with.
 
-use licensing::id::{ClusterId, NodeId};
+use ledger::id::{ClusterId, NodeId};
 use raft::fuzzing::certificate;
 
 use crate::memory::bounded;

@@ -5,7 +5,7 @@
 
 use std::sync::LazyLock;
 
-use licensing::id::{ClusterId, NodeId};
+use ledger::id::{ClusterId, NodeId};
 use raft::Authority;
 use raft::fuzzing::{Message, certificate, joiners_key};
 

@@ -4,11 +4,11 @@
 //! Property: reading and writing preserve a row. An accepted ledger contains exactly these rows and works: its indexes
 //! and its digest match its rows, time can advance, and every session can end.
 
-use licensing::command::{Command, Entry, Proposal};
-use licensing::invariants::{digest_follows_rows, indexes_follow_rows};
-use licensing::ledger::Ledger;
-use licensing::row::{Row, RowKey, Table};
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::command::{Command, Entry, Proposal};
+use ledger::invariants::{digest_follows_rows, indexes_follow_rows};
+use ledger::row::{Row, RowKey, Table};
+use ledger::time::Span;
 
 use crate::memory::bounded;
 

@@ -4,7 +4,7 @@
 //! Property: a receiver can send an accepted snapshot on as equal frames. The resulting ledger has the promised digest,
 //! and its indexes match its rows.
 
-use licensing::invariants::{digest_follows_rows, indexes_follow_rows};
+use ledger::invariants::{digest_follows_rows, indexes_follow_rows};
 use storage::fuzzing::{mend, receive};
 
 use crate::memory::bounded;

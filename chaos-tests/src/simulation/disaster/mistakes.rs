@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
-use licensing::id::{ClusterId, NodeId};
+use ledger::id::{ClusterId, NodeId};
 use raft::{Discovery, Node, NodeConfig, PrepareError, Tuning};
 
 use crate::simulation::drill::{Cast, Drill};

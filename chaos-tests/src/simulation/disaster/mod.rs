@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
 use futures::future::join_all;
-use licensing::ledger::Ledger;
-use licensing::merkle::Frontier;
+use ledger::Ledger;
+use ledger::merkle::Frontier;
 
 use super::drill::{Drill, NODES, epoch_of};
 use super::outcome::Outcome;

@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use licensing::time::At;
+use ledger::time::At;
 use turmoil::Sim;
 
 use super::super::host::leader;

@@ -4,7 +4,7 @@ use std::sync::atomic::Ordering;
 
 use anyhow::{Context, Result};
 use hyper::Method;
-use licensing::time::{At, Span};
+use ledger::time::{At, Span};
 use serde_json::{Value, json};
 use trust::{IssuerClaims, IssuerLimits, PathLength, issue_certificate};
 use usher_api::Timestamp;

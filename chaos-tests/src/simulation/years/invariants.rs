@@ -2,8 +2,8 @@
 
 use anyhow::{Context, Result, ensure};
 use hyper::Method;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::time::{At, Span};
 use serde_json::{Value, json};
 use trust::{Expectations, RootSet};
 use usher_api::Timestamp;

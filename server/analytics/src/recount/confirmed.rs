@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use licensing::audit::{AuditEvent, Topic};
-use licensing::catalogue::{Entitlement, UpdateLicense};
-use licensing::command::Command;
-use licensing::id::SessionNo;
-use licensing::loan::{Borrow, DAYS_ENTITLEMENT};
-use licensing::outcome::Outcome;
-use licensing::time::{At, Span};
-use licensing::version::ClusterVersion;
+use ledger::audit::{AuditEvent, Topic};
+use ledger::catalogue::{Entitlement, UpdateLicense};
+use ledger::command::Command;
+use ledger::id::SessionNo;
+use ledger::loan::{Borrow, DAYS_ENTITLEMENT};
+use ledger::outcome::Outcome;
+use ledger::time::{At, Span};
+use ledger::version::ClusterVersion;
 use proptest::prelude::*;
 
 use super::life::{LICENSE, Life};

@@ -3,21 +3,21 @@
 
 use std::collections::BTreeMap;
 
-use licensing::actor::Actor;
-use licensing::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
-use licensing::catalogue::{
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
+use ledger::catalogue::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, ExtraSeats, HolderPolicy, OfflineMode, PlanTerms,
     UpdateLicense,
 };
-use licensing::command::{Command, Entry, Proposal};
-use licensing::id::{
+use ledger::command::{Command, Entry, Proposal};
+use ledger::id::{
     CustomerId, FingerprintHash, HolderKey, LicenseId, PlanId, ProductId, SecretHash, SessionHash, SessionNo,
 };
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::seat::Acquire;
-use licensing::time::{At, Hour, Span};
-use licensing::version::ClusterVersion;
+use ledger::outcome::Outcome;
+use ledger::seat::Acquire;
+use ledger::time::{At, Hour, Span};
+use ledger::version::ClusterVersion;
 use proptest::prelude::*;
 
 use crate::DAY_MS;

@@ -10,11 +10,11 @@ mod shared;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::audit::{AuditEvent, LeafV1};
-use licensing::history::Refusal;
-use licensing::id::{HolderKey, SessionNo};
-use licensing::outcome::Rejection;
-use licensing::time::{At, Hour, Span};
+use ledger::audit::{AuditEvent, LeafV1};
+use ledger::history::Refusal;
+use ledger::id::{HolderKey, SessionNo};
+use ledger::outcome::Rejection;
+use ledger::time::{At, Hour, Span};
 use proptest::prelude::*;
 
 use crate::duration::{AtLeast, durations};
@@ -240,7 +240,7 @@ fn the_random_days_cover_all_cases() {
                 matches!(
                     &leaf.event,
                     AuditEvent::Ended {
-                        cause: licensing::seat::EndCause::Expired,
+                        cause: ledger::seat::EndCause::Expired,
                         ..
                     }
                 )

@@ -4,16 +4,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::audit::Topic;
-use licensing::catalogue::{SetPlanUnits, UpdatePlan};
-use licensing::command::Command;
-use licensing::id::{PlanId, TicketNo};
-use licensing::outcome::Outcome;
-use licensing::seat::{Acquirer, Detail};
-use licensing::sharing::{ChangeUnits, Counter, Counting, Facts, Holding, Unit, UnitChange, UnitTerms};
-use licensing::time::{At, SessionTime, Span};
-use licensing::version::ClusterVersion;
-use licensing::write::Write;
+use ledger::audit::Topic;
+use ledger::catalogue::{SetPlanUnits, UpdatePlan};
+use ledger::command::Command;
+use ledger::id::{PlanId, TicketNo};
+use ledger::outcome::Outcome;
+use ledger::seat::{Acquirer, Detail};
+use ledger::sharing::{ChangeUnits, Counter, Counting, Facts, Holding, Unit, UnitChange, UnitTerms};
+use ledger::time::{At, SessionTime, Span};
+use ledger::version::ClusterVersion;
+use ledger::write::Write;
 use proptest::prelude::*;
 
 use super::life::{LICENSE, Life, START};

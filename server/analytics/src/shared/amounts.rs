@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::audit::{AuditEvent, LeafV1};
-use licensing::command::Command;
-use licensing::id::{AdditionNo, PlanId};
-use licensing::sharing::{Addition, Counts, UnitChange};
-use licensing::time::At;
+use ledger::audit::{AuditEvent, LeafV1};
+use ledger::command::Command;
+use ledger::id::{AdditionNo, PlanId};
+use ledger::sharing::{Addition, Counts, UnitChange};
+use ledger::time::At;
 
 /// For each unit, its amounts, keyed by the time at which each amount takes effect.
 #[derive(Debug, Default)]

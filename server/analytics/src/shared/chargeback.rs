@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::id::{HolderKey, SessionNo};
-use licensing::time::At;
+use ledger::id::{HolderKey, SessionNo};
+use ledger::time::At;
 
 use super::Sharing;
 use super::tally::{Cost, Tally};

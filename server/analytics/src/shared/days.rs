@@ -1,6 +1,6 @@
 //! The days of a period in a time zone.
 
-use licensing::time::At;
+use ledger::time::At;
 
 use crate::DAY_MS;
 use crate::history::Period;

@@ -17,13 +17,13 @@ pub mod what_if;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use licensing::audit::{AuditEvent, LeafV1};
-use licensing::command::Command;
-use licensing::id::{HolderKey, SessionNo};
-use licensing::outcome::Rejection;
-use licensing::seat::EndCause;
-use licensing::sharing::{Counter, Counting, Counts, Departure, Requester, Ticket, UnitUse};
-use licensing::time::{At, Span};
+use ledger::audit::{AuditEvent, LeafV1};
+use ledger::command::Command;
+use ledger::id::{HolderKey, SessionNo};
+use ledger::outcome::Rejection;
+use ledger::seat::EndCause;
+use ledger::sharing::{Counter, Counting, Counts, Departure, Requester, Ticket, UnitUse};
+use ledger::time::{At, Span};
 
 use amounts::Amounts;
 use chargeback::By;

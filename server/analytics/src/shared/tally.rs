@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use licensing::id::{HolderKey, SessionNo};
-use licensing::sharing::Counter;
+use ledger::id::{HolderKey, SessionNo};
+use ledger::sharing::Counter;
 
 use super::{Charge, Sharing};
 use crate::history::{Event, History, What};

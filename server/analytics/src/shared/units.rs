@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::time::At;
+use ledger::time::At;
 
 use super::Sharing;
 use super::days::days;

@@ -1,7 +1,7 @@
 //! How long requests waited in the queue. A wait counts on the day on which it ended.
 
-use licensing::sharing::Departure;
-use licensing::time::Span;
+use ledger::sharing::Departure;
+use ledger::time::Span;
 
 use super::days::days;
 use super::{Sharing, WaitEnd};

@@ -10,9 +10,9 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
-use licensing::id::HolderKey;
-use licensing::sharing::Counter;
-use licensing::time::{At, Span};
+use ledger::id::HolderKey;
+use ledger::sharing::Counter;
+use ledger::time::{At, Span};
 
 use super::tally::{Cost, Tally};
 use super::{Sharing, Shortfall, Wait};

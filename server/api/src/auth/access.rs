@@ -6,9 +6,9 @@
 //!
 //! [`Caller::customer`]: super::caller::Caller::customer
 
-use licensing::cluster::Scope;
-use licensing::id::CustomerId;
-use licensing::people::Role;
+use ledger::cluster::Scope;
+use ledger::id::CustomerId;
+use ledger::people::Role;
 
 use super::cost::Cost;
 use Team::{Admin, Member, Nobody};

@@ -3,11 +3,11 @@
 //! This is computed at each call from the person's present role. So it holds for every way in which a person loses
 //! access, and enabling the person again brings their tokens back.
 
-use licensing::actor::Actor;
-use licensing::cluster::{ApiToken, Scope};
-use licensing::id::{ApiTokenId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::people::Role;
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::cluster::{ApiToken, Scope};
+use ledger::id::{ApiTokenId, PersonId};
+use ledger::people::Role;
 
 /// The person who created a token, directly or through other tokens. Returns `None` for the tokens that the cluster
 /// created, and for those created with them.

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use licensing::command::{Command, Proposal};
-use licensing::id::{ApiTokenId, LoginId};
-use licensing::time::Span;
+use ledger::command::{Command, Proposal};
+use ledger::id::{ApiTokenId, LoginId};
+use ledger::time::Span;
 
 use crate::Api;
 

@@ -7,8 +7,8 @@ use std::net::{IpAddr, Ipv4Addr};
 use axum::extract::FromRequestParts;
 use axum::http::Extensions;
 use axum::http::request::Parts;
-use licensing::ledger::Ledger;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::time::Span;
 use usher_node::limits::ApiLimits;
 use usher_node::listener::{Peer, network_of, source_of};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use licensing::time::Span;
+use ledger::time::Span;
 use usher_node::listener::network_of;
 
 /// The maximum number of sources with a separate counter. Further sources share one counter.

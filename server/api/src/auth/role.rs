@@ -1,7 +1,7 @@
 //! Roles in requests and responses.
 
-use licensing::id::CustomerId;
-use licensing::people::Role;
+use ledger::id::CustomerId;
+use ledger::people::Role;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

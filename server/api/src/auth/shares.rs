@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
-use licensing::history::Refusal;
-use licensing::id::{ActivationNo, CustomerId, HolderKey, LicenseId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::command::{Command, Proposal};
+use ledger::history::Refusal;
+use ledger::id::{ActivationNo, CustomerId, HolderKey, LicenseId, PersonId};
+use ledger::time::Span;
 use raft::ProposeError;
 use usher_node::limits::budget::{Budgets, Charge, units};
 use usher_node::limits::disk::SHORT_COST_TIMES;

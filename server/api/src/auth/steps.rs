@@ -1,8 +1,8 @@
 //! Runs a call that takes several commands. Each step has a separate request id, so a repeated call gets the stored
 //! outcomes of the finished steps, and continues with the next step.
 
-use licensing::command::{Command, Proposal, Request};
-use licensing::outcome::{Outcome, Rejection};
+use ledger::command::{Command, Proposal, Request};
+use ledger::outcome::{Outcome, Rejection};
 use usher_node::documents::Transaction;
 
 use super::caller::Caller;

@@ -2,7 +2,7 @@
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use licensing::time::{At, Span};
+use ledger::time::{At, Span};
 
 use super::code::Code;
 use super::machine::EndReason;

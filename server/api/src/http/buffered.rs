@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use http_body::Body as _;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
-use licensing::time::Span;
+use ledger::time::Span;
 use tokio::time::timeout;
 use usher_node::limits::buffers::Buffer;
 

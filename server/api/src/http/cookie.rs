@@ -2,7 +2,7 @@
 
 use axum::http::header::COOKIE;
 use axum::http::{HeaderMap, HeaderValue};
-use licensing::time::Span;
+use ledger::time::Span;
 
 use super::problem::ApiError;
 use crate::Api;

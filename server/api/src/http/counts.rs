@@ -6,7 +6,7 @@ use std::fmt;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-use licensing::sharing::{COUNT_MAX, Counts, NAME_FORM, NAMES_MAX, UNITS_MAX, is_unit_name};
+use ledger::sharing::{COUNT_MAX, Counts, NAME_FORM, NAMES_MAX, UNITS_MAX, is_unit_name};
 use serde::de::{Error, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};

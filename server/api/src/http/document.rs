@@ -1,9 +1,9 @@
 //! Resources that are stored as documents: lookups, versions and lists.
 
-use licensing::document::DocumentKey;
-use licensing::id::{DocumentId, Seq};
-use licensing::ledger::{Change, Ledger};
-use licensing::row::RowKey;
+use ledger::document::DocumentKey;
+use ledger::id::{DocumentId, Seq};
+use ledger::row::RowKey;
+use ledger::{Change, Ledger};
 use usher_node::documents::{self, Document, Expected, Stored};
 use usher_node::outbox::read;
 

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use licensing::people::EMAIL_CHARS_MAX;
+use ledger::people::EMAIL_CHARS_MAX;
 use serde::{Deserialize, Deserializer};
 use usher_node::email;
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};

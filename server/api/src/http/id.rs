@@ -38,14 +38,14 @@ const BASE32: &str = "0123456789abcdefghjkmnpqrstvwxyz";
 
 macro_rules! documented {
     ($($name:ident),+) => {$(
-        impl Documented for licensing::id::$name {
+        impl Documented for ledger::id::$name {
             const NAME: &'static str = stringify!($name);
             const PREFIX: &'static str = Self::PREFIX;
             const BYTES: usize = Self::BYTES;
         }
 
-        #[doc = concat!("A [`", stringify!($name), "`](licensing::id::", stringify!($name), ") in its text form.")]
-        pub type $name = Id<licensing::id::$name>;
+        #[doc = concat!("A [`", stringify!($name), "`](ledger::id::", stringify!($name), ") in its text form.")]
+        pub type $name = Id<ledger::id::$name>;
     )+};
 }
 
@@ -110,7 +110,7 @@ impl<T: Documented> ToSchema for Id<T> {
 
 #[cfg(test)]
 mod tests {
-    use licensing::id::encode_base32;
+    use ledger::id::encode_base32;
 
     use super::*;
 
@@ -124,7 +124,7 @@ mod tests {
 
     #[test]
     fn invalid_last_character_is_reported_as_a_typo() {
-        let read = serde_json::from_str::<Id<licensing::id::LicenseId>>("\"lic_9vm3ea5b80mnxshqebp895ephn\"");
+        let read = serde_json::from_str::<Id<ledger::id::LicenseId>>("\"lic_9vm3ea5b80mnxshqebp895ephn\"");
         assert!(read.unwrap_err().to_string().contains("mistyped"));
     }
 }

@@ -1,9 +1,9 @@
 //! Words a rejection to suit the kind of license. The application's user and support staff see the same text.
 
-use licensing::catalogue::LicenseStatus;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::LicenseId;
+use ledger::outcome::Rejection;
 
 use super::activation_refusals::{all_activated, held_by_revoked_pool, trial_ended, trials_are_full, updates_ended};
 use super::code::Code;

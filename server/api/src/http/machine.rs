@@ -1,7 +1,7 @@
 //! An activated machine, as the holder of the license key sees it, and the id of an activation.
 
-use licensing::activation::Activation;
-use licensing::id::ActivationNo;
+use ledger::activation::Activation;
+use ledger::id::ActivationNo;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use utoipa::ToSchema;

@@ -5,8 +5,8 @@ use std::fmt::{self, Write as _};
 use std::sync::Arc;
 
 use jiff::tz::TimeZone;
-use licensing::meter::{self, AMOUNT_MAX, METER_NAME_FORM};
-use licensing::sharing::is_simple_name;
+use ledger::meter::{self, AMOUNT_MAX, METER_NAME_FORM};
+use ledger::sharing::is_simple_name;
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};

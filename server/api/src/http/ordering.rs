@@ -1,7 +1,7 @@
 //! Prefixes a cursor with its list's sort order. With another sort order, the same cursor would skip or repeat rows.
 
 use axum::Json as Answer;
-use licensing::version::Feature;
+use ledger::version::Feature;
 
 use super::page::Page;
 use super::problem::ApiError;

@@ -5,12 +5,12 @@ use std::ops::ControlFlow;
 use std::str::FromStr;
 
 use axum::Json as Answer;
-use licensing::catalogue::{Customer, License, Plan, Product};
-use licensing::cluster::{ApiToken, JoinToken};
-use licensing::id::{ApiTokenId, CustomerId, JoinTokenId, LicenseId, PersonId, PlanId, ProductId, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::people::Person;
-use licensing::seat::Session;
+use ledger::Ledger;
+use ledger::catalogue::{Customer, License, Plan, Product};
+use ledger::cluster::{ApiToken, JoinToken};
+use ledger::id::{ApiTokenId, CustomerId, JoinTokenId, LicenseId, PersonId, PlanId, ProductId, SessionNo};
+use ledger::people::Person;
+use ledger::seat::Session;
 use serde::{Deserialize, Deserializer, Serialize};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
 use utoipa::{PartialSchema, ToSchema};

@@ -8,9 +8,9 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_TYPE, HeaderName, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use axum::response::{IntoResponse, Response};
 use jiff::civil::Date;
-use licensing::outcome::Kind;
-use licensing::sharing::Counter;
-use licensing::time::{At, Span};
+use ledger::outcome::Kind;
+use ledger::sharing::Counter;
+use ledger::time::{At, Span};
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use licensing::outcome::{Kind, Rejection};
-use licensing::seat::UNASSIGNED;
-use licensing::time::Span;
+use ledger::outcome::{Kind, Rejection};
+use ledger::seat::UNASSIGNED;
+use ledger::time::Span;
 use usher_node::documents::CommitError;
 
 use super::activation_refusals as wording;
@@ -382,7 +382,7 @@ fn sentence(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use licensing::time::At;
+    use ledger::time::At;
 
     fn every_rejection() -> Vec<Rejection> {
         let retry_after = Span::from_secs(212);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::response::IntoResponse;
-use licensing::time::Span;
+use ledger::time::Span;
 use raft::platform::Entropy;
 use tokio::time::timeout;
 use usher_node::limits::ApiLimits;

@@ -1,6 +1,6 @@
 //! Error messages for refusals that concern units, rules and the queue. They address the application's user.
 
-use licensing::sharing::Counter;
+use ledger::sharing::Counter;
 
 use super::code::Code;
 use super::plural::count;

@@ -4,8 +4,8 @@ use std::cmp::Ordering;
 use std::fmt::{Display, Write as _};
 
 use icu_normalizer::properties::{CanonicalDecompositionBorrowed, Decomposed};
-use licensing::id::CustomerId;
-use licensing::time::At;
+use ledger::id::CustomerId;
+use ledger::time::At;
 use serde::Deserialize;
 use utoipa::ToSchema;
 

@@ -8,7 +8,7 @@ use std::fmt::Display;
 use std::str::FromStr;
 
 use axum::Json as Answer;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 
 use super::page::{Filling, Limit, Listed, Page, ROWS_PER_LOCK, fill, list, read_cursor, read_id};
 use super::problem::ApiError;

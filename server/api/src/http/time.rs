@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use licensing::time::At;
+use ledger::time::At;
 use pasted::{Edge, moment};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use utoipa::openapi::{KnownFormat, ObjectBuilder, RefOr, Schema, SchemaFormat, Type};

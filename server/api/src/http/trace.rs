@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use licensing::id::{RequestId, Seq};
+use ledger::id::{RequestId, Seq};
 
 use crate::Api;
 

@@ -1,6 +1,6 @@
 //! The errors that a client receives if its command could not be proposed to the cluster.
 
-use licensing::time::Span;
+use ledger::time::Span;
 use raft::ProposeError;
 
 use super::code::Code;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use licensing::ledger::{Change, ChangePosition};
+use ledger::{Change, ChangePosition};
 use raft::Cluster;
 use tokio::task::yield_now;
 

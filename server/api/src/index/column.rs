@@ -1,6 +1,6 @@
 //! How indexes read the rows of a list.
 
-use licensing::ledger::{Change, Ledger};
+use ledger::{Change, Ledger};
 
 use crate::http::sort_key::SortKey;
 

@@ -3,8 +3,8 @@
 //! A call can be cancelled at any `await`. The next call therefore continues an incomplete index, and changes leave the
 //! backlog only after they are applied. Reading a row twice does no harm.
 
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::time::At;
 use raft::Cluster;
 
 use super::backlog::Backlog;

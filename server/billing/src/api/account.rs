@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use axum::extract::State;
-use licensing::document::Collection;
-use licensing::id::{self, DocumentId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{self, DocumentId};
+use ledger::outcome::Kind;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, Who};

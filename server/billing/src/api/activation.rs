@@ -1,12 +1,12 @@
 //! What a customer's members need to start: the download link, the activation text, and the key or whom to ask for it.
 
 use axum::extract::State;
-use licensing::document::Collection;
-use licensing::id::{DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::people::Role;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, LicenseId};
+use ledger::outcome::Kind;
+use ledger::people::Role;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;

@@ -6,12 +6,12 @@
 use std::collections::BTreeMap;
 
 use axum::extract::State;
-use licensing::catalogue::{CreateCustomer, License, LicenseStatus};
-use licensing::command::Command;
-use licensing::id;
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::catalogue::{CreateCustomer, License, LicenseStatus};
+use ledger::command::Command;
+use ledger::id;
+use ledger::outcome::Outcome;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::Json;

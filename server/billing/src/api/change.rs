@@ -1,9 +1,9 @@
 //! Changing the seats or the plan of a subscription, after a preview of the price and of what would be lost.
 
 use axum::extract::State;
-use licensing::id;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::id;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Json, MaybeJson};

@@ -2,8 +2,8 @@
 
 use axum::extract::State;
 use futures::future::join_all;
-use licensing::id::PlanId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::PlanId;
 use serde::Serialize;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::MaybeJson;

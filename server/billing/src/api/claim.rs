@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::command::{Command, Proposal};
-use licensing::id::CustomerId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
+use ledger::Ledger;
+use ledger::command::{Command, Proposal};
+use ledger::id::CustomerId;
+use ledger::outcome::Outcome;
 use serde::Deserialize;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::extract::Json;

@@ -1,7 +1,7 @@
 //! Completes a purchase when its buyer returns from Stripe.
 
 use axum::extract::State;
-use licensing::id;
+use ledger::id;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
 use usher_api::http::extract::{InPath, MaybeJson};

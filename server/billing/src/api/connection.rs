@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use licensing::id::{CustomerId, encode_base32};
-use licensing::time::Span;
+use ledger::id::{CustomerId, encode_base32};
+use ledger::time::Span;
 use usher_api::BASE;
 use usher_api::auth::caller::Caller;
 use usher_api::auth::lookup_limit::Source;

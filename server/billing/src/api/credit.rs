@@ -1,10 +1,10 @@
 //! Limits orders by invoice: one unpaid order for each customer. The same limit applies to each mailbox, because anyone
 //! can sign up as a new customer.
 
-use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId};
-use licensing::ledger::Ledger;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{CustomerId, DocumentId};
+use ledger::time::Span;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use licensing::id::CustomerId;
+use ledger::id::CustomerId;
 use serde_json::{Value, json};
 use usher_api::Api;
 use usher_api::http::document::matching;

@@ -1,10 +1,10 @@
 //! The renewal of a batch's license before its end. The subscription starts now, and its first payment is due at that
 //! end, so no time is lost or paid twice. Until then nothing is charged, so the plan and the seats must stay the same.
 
-use licensing::catalogue::LicenseStatus;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::LicenseId;
+use ledger::time::At;
 use usher_api::http::problem::ApiError;
 
 use crate::manual::is_manual;

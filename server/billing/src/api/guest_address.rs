@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::catalogue::{Customer, UpdateCustomer};
-use licensing::command::{Command, Proposal};
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
+use ledger::Ledger;
+use ledger::catalogue::{Customer, UpdateCustomer};
+use ledger::command::{Command, Proposal};
+use ledger::id::LicenseId;
+use ledger::outcome::Outcome;
 use serde::Deserialize;
 use usher_api::http::email_text::Email;
 use usher_api::http::extract::{InPath, Json};

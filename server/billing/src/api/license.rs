@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use axum::extract::{FromRequestParts, State};
 use axum::http::request::Parts;
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::id::{CustomerId, LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::id::{CustomerId, LicenseId, PlanId};
+use ledger::outcome::Kind;
 use serde::Serialize;
 use serde_json::Value;
 use usher_api::auth::caller::Caller;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use licensing::catalogue::{Entitlement, HolderPolicy, License, Plan};
-use licensing::id::{LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::seat::Session;
+use ledger::Ledger;
+use ledger::catalogue::{Entitlement, HolderPolicy, License, Plan};
+use ledger::id::{LicenseId, PlanId};
+use ledger::seat::Session;
 use serde::Serialize;
 use usher_api::counting::{LicenseKind, UNLIMITED, units};
 use usher_api::http::page::ROWS_PER_LOCK;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use axum::extract::State;
-use licensing::id;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id;
+use ledger::outcome::Kind;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

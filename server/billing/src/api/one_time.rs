@@ -1,9 +1,9 @@
 //! Orders that are paid once: a license, more seats for it, a renewal of its updates, an upgrade, or top-ups.
 
-use licensing::id::{CustomerId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::{CustomerId, LicenseId};
+use ledger::outcome::Kind;
+use ledger::version::Feature;
 use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;

@@ -2,9 +2,9 @@
 
 use std::ops::RangeInclusive;
 
-use licensing::id::PlanId;
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::PlanId;
+use ledger::version::Feature;
 use usher_api::http::problem::ApiError;
 use usher_licenses::catalogue::archive::is_archived;
 use usher_notices::mail::can_send;

@@ -1,10 +1,10 @@
 //! What can be bought for a license without a subscription, and for how many packs it is charged.
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::id;
-use licensing::ledger::Ledger;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::id;
+use ledger::time::At;
+use ledger::version::Feature;
 use serde::Serialize;
 use usher_api::counting::LicenseKind;
 use usher_api::http::id::{Id, PlanId};

@@ -1,9 +1,9 @@
 //! One-time payments as usher last saw them.
 
 use axum::extract::State;
-use licensing::catalogue::Plan;
-use licensing::id::{self, DocumentId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue::Plan;
+use ledger::id::{self, DocumentId};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

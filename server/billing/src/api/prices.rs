@@ -1,9 +1,9 @@
 //! The prices at Stripe, and the plans that they buy.
 
 use axum::extract::State;
-use licensing::id;
-use licensing::outcome::Kind;
-use licensing::version::Feature;
+use ledger::id;
+use ledger::outcome::Kind;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

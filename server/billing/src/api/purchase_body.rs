@@ -1,6 +1,6 @@
 //! The request and the response of a purchase.
 
-use licensing::id;
+use ledger::id;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::http::id::{CustomerId, Id, LicenseId, PlanId};

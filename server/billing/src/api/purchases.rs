@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use axum::extract::State;
-use licensing::id;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id;
 use usher_api::auth::caller::Caller;
 use usher_api::clocks::today_is_unknown;
 use usher_api::http::code::Code;

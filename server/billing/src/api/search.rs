@@ -1,7 +1,7 @@
 //! Finds the license of an invoice, a payment or a subscription that a buyer or Stripe names.
 
 use axum::extract::State;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::Query;

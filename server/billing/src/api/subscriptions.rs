@@ -1,8 +1,8 @@
 //! Subscriptions as usher last saw them.
 
 use axum::extract::State;
-use licensing::id::DocumentId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::DocumentId;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -110,7 +110,7 @@ impl Filtered for Record {
 /// Returns the subscription records of the current Stripe mode, optionally filtered by customer and state.
 async fn records(
     api: &Api,
-    customer: Option<licensing::id::CustomerId>,
+    customer: Option<ledger::id::CustomerId>,
     state: Option<SubscriptionState>,
     after: Option<DocumentId>,
 ) -> impl Iterator<Item = Record> {
@@ -167,7 +167,7 @@ pub(crate) async fn list_subscriptions(
 
 pub(super) async fn has_subscription(
     api: &Api,
-    customer: licensing::id::CustomerId,
+    customer: ledger::id::CustomerId,
     matches: impl Fn(&Record) -> bool,
 ) -> bool {
     records(api, Some(customer), None, None)

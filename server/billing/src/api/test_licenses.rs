@@ -2,10 +2,10 @@
 
 use axum::extract::State;
 use futures::future::try_join_all;
-use licensing::catalogue::LicenseStatus;
-use licensing::command::Command;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::command::Command;
+use ledger::id::LicenseId;
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -32,7 +32,7 @@ pub(crate) struct TestLicenses {
 /// Whether a working license was bought only with test payments. A license that existed before the purchase, or that
 /// also has a live payment, is not a test license.
 fn is_test(ledger: &Ledger, sale: &Sale) -> bool {
-    let has_ended = |end: licensing::time::At| end <= ledger.at();
+    let has_ended = |end: ledger::time::At| end <= ledger.at();
     let works = ledger.license(sale.license).is_some_and(|license| {
         !matches!(license.status, LicenseStatus::Revoked { .. }) && !license.expires_at.is_some_and(has_ended)
     });

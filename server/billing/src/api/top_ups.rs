@@ -1,10 +1,10 @@
 //! The top-ups of an offer, and which of them a license can buy.
 
-use licensing::catalogue::LicenseStatus;
-use licensing::id::{LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::meter::AMOUNT_MAX;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::{LicenseId, PlanId};
+use ledger::meter::AMOUNT_MAX;
+use ledger::version::Feature;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use jiff::Timestamp;
-use licensing::id::{LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::meter::{AMOUNT_MAX, Meter};
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::id::{LicenseId, PlanId};
+use ledger::meter::{AMOUNT_MAX, Meter};
+use ledger::time::{At, Span};
 use serde::Serialize;
 use usher_api::counting::units;
 use usher_api::http::problem::ApiError;

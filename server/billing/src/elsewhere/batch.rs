@@ -3,13 +3,13 @@
 
 use std::ops::Range;
 
-use licensing::catalogue::{CreateLicense, Dates, FirstUse, License, LicenseSetting, LicenseStatus, PutLicense, Term};
-use licensing::command::Command;
-use licensing::document::{Collection, LicenseAction, LicenseChange};
-use licensing::id::{CustomerId, DocumentId, LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::catalogue::{CreateLicense, Dates, FirstUse, License, LicenseSetting, LicenseStatus, PutLicense, Term};
+use ledger::command::Command;
+use ledger::document::{Collection, LicenseAction, LicenseChange};
+use ledger::id::{CustomerId, DocumentId, LicenseId, PlanId};
+use ledger::time::{At, Span};
+use ledger::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::counting::LicenseKind;
 use usher_licenses::licenses::dates::{TermFrom, calendar_days};

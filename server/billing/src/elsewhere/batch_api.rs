@@ -3,12 +3,12 @@
 
 use axum::extract::State;
 use futures::future::try_join_all;
-use licensing::command::Command;
-use licensing::id;
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::time::Span;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id;
+use ledger::outcome::{Outcome, Rejection};
+use ledger::time::Span;
+use ledger::version::Feature;
 use raft::ProposeError;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;

@@ -1,11 +1,11 @@
 //! Repeats a redemption that a restore has lost. Nothing can be bought for a license before it is redeemed and used, so
 //! a purchase that names a redeemable license proves both.
 
-use licensing::catalogue::{FirstUse, LicenseSetting, PutLicense};
-use licensing::command::{Command, Proposal};
-use licensing::id::{CustomerId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::catalogue::{FirstUse, LicenseSetting, PutLicense};
+use ledger::command::{Command, Proposal};
+use ledger::id::{CustomerId, LicenseId};
+use ledger::write::Write;
 use usher_node::documents::CommitError;
 use usher_people::sign_up::unopened::present_customer;
 

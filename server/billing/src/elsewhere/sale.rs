@@ -6,17 +6,17 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::{
+use ledger::Ledger;
+use ledger::catalogue::{
     CreateCustomer, CreateLicense, Dates, License, LicenseSetting, LicenseStatus, PutLicense, UpdateCustomer,
     UpdateLicense,
 };
-use licensing::command::Command;
-use licensing::document::{Collection, LicenseAction, LicenseChange};
-use licensing::id::{CustomerId, DocumentId, LicenseId, PlanId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::time::{At, Span};
-use licensing::write::Write;
+use ledger::command::Command;
+use ledger::document::{Collection, LicenseAction, LicenseChange};
+use ledger::id::{CustomerId, DocumentId, LicenseId, PlanId, SecretHash};
+use ledger::outcome::Rejection;
+use ledger::time::{At, Span};
+use ledger::write::Write;
 use pasted::LicenseKey;
 use serde::{Deserialize, Serialize};
 use usher_licenses::catalogue::customers::name_from_address;

@@ -2,12 +2,12 @@
 
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
-use licensing::cluster::Shop;
-use licensing::command::Command;
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::cluster::Shop;
+use ledger::command::Command;
+use ledger::outcome::{Outcome, Rejection};
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use raft::ProposeError;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
@@ -207,7 +207,7 @@ pub(crate) async fn state_sale(
 }
 
 /// After a restore, the purchases in the portal wait until the sale has created their license again.
-async fn follow_waiting_payments(api: &BillingApi, license: licensing::id::LicenseId) -> Result<(), ApiError> {
+async fn follow_waiting_payments(api: &BillingApi, license: ledger::id::LicenseId) -> Result<(), ApiError> {
     let sale = api.cluster().ledger(|ledger| Sale::of(ledger, license));
     let mut transaction = Transaction::default();
     for payment in sale

@@ -2,9 +2,9 @@
 
 use std::borrow::Cow;
 
-use licensing::catalogue::LicenseStatus;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::LicenseId;
 
 use super::order::Buys;
 use super::owned::{Coverage, Origin};

@@ -3,10 +3,10 @@
 use std::ops::Not;
 use std::sync::Arc;
 
-use licensing::id::{CustomerId, LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::{CustomerId, LicenseId, PlanId};
+use ledger::time::At;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::counting::units;
 use utoipa::ToSchema;

@@ -1,9 +1,9 @@
 //! The pure function from the payments of a license to its terms. It reads no earlier state, so the order in which
 //! payments are seen cannot matter.
 
-use licensing::id::CustomerId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::id::CustomerId;
+use ledger::time::At;
 
 use super::order::Buys;
 use super::payment::{Payment, PaymentState};

@@ -1,9 +1,9 @@
 //! What is stored about a one-time payment.
 
-use licensing::document::Collection;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::LicenseId;
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, id_of};
 use utoipa::ToSchema;

@@ -3,12 +3,12 @@
 //! As with [subscriptions](crate::reconcile), a run writes its payment on the condition that no other run has written it
 //! since before the fetch. It also writes the license's sale, so runs for two payments of one license see each other.
 
-use licensing::catalogue::LicenseStatus;
-use licensing::id::{LicenseId, Seq};
-use licensing::ledger::Ledger;
-use licensing::meter::ChangeMeter;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::{LicenseId, Seq};
+use ledger::meter::ChangeMeter;
+use ledger::time::At;
+use ledger::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::{self, Mail, Notice};

@@ -6,11 +6,11 @@
 use std::borrow::Cow;
 use std::cmp::Reverse;
 
-use licensing::catalogue::LicenseStatus;
-use licensing::document::Collection;
-use licensing::id::{LicenseId, PlanId, TopUpId};
-use licensing::ledger::Ledger;
-use licensing::meter::{ChangeMeter, MeterChange, TopUp};
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::document::Collection;
+use ledger::id::{LicenseId, PlanId, TopUpId};
+use ledger::meter::{ChangeMeter, MeterChange, TopUp};
 use serde::{Deserialize, Serialize};
 use usher_api::counting::units;
 use usher_node::documents::{self, Document, Stored};

@@ -1,8 +1,8 @@
 //! Decides which upgrades of a license count. Each order names the payment that determined the license's plan when the
 //! order was placed. The upgrades therefore form a chain, regardless of the order in which usher sees them.
 
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::version::Feature;
 
 use super::order::Buys;
 use super::payment::Payment;

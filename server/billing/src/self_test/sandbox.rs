@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::time::At;
+use ledger::time::At;
 use raft::platform::Entropy;
 use serde::de::DeserializeOwned;
 use serde_json::Value;

@@ -1,6 +1,6 @@
 //! What usher assumes about each step in the life of a subscription.
 
-use licensing::time::{At, Span};
+use ledger::time::{At, Span};
 
 use super::Report;
 use super::sandbox::{SEAT_AMOUNT, Sandbox, Seen};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use licensing::time::At;
+use ledger::time::At;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
-use licensing::id::DocumentId;
-use licensing::time::At;
+use ledger::id::DocumentId;
+use ledger::time::At;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;

@@ -1,10 +1,10 @@
 //! Where customers get a product, and what they do with its key.
 
-use licensing::catalogue::Product;
-use licensing::document::Collection;
-use licensing::id::{DocumentId, ProductId};
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::Product;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, ProductId};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::http::link::Link;

@@ -1,9 +1,9 @@
 //! Archived plans. Existing licenses of an archived plan work as before, but no new licenses can be created.
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, PlanId};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::catalogue::{CreateCustomer, Customer as Row, UpdateCustomer};
-use licensing::command::Command;
-use licensing::id::CustomerId;
-use licensing::ledger::{Change, Ledger};
-use licensing::outcome::Kind;
-use licensing::row::RowKey;
+use ledger::catalogue::{CreateCustomer, Customer as Row, UpdateCustomer};
+use ledger::command::Command;
+use ledger::id::CustomerId;
+use ledger::outcome::Kind;
+use ledger::row::RowKey;
+use ledger::{Change, Ledger};
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;

@@ -1,8 +1,8 @@
 //! Changes to the entitlements of a plan or a license.
 
-use licensing::catalogue::{Entitlement, Entitlements, TokenLimits};
-use licensing::ledger::Ledger;
-use licensing::loan::DAYS_ENTITLEMENT;
+use ledger::Ledger;
+use ledger::catalogue::{Entitlement, Entitlements, TokenLimits};
+use ledger::loan::DAYS_ENTITLEMENT;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_api::http::text::EntitlementName;

@@ -4,8 +4,8 @@ use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
 
-use licensing::catalogue::{Entitlement, Entitlements, TokenLimits};
-use licensing::loan::DAYS_ENTITLEMENT;
+use ledger::catalogue::{Entitlement, Entitlements, TokenLimits};
+use ledger::loan::DAYS_ENTITLEMENT;
 use serde::de::{Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use usher_api::http::problem::ApiError;

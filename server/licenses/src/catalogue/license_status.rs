@@ -1,8 +1,8 @@
 //! The status of a license.
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -1,8 +1,8 @@
 //! The marker of customers that have had people, or whose purchases were added to another customer's account.
 
-use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{CustomerId, DocumentId};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document};
 

@@ -1,11 +1,11 @@
 //! Applies the fields of a request to a plan's terms and settings, and defines the defaults of a new plan.
 
-use licensing::activation::ActivationTerms;
-use licensing::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanSettings, PlanTerms};
-use licensing::outcome::Rejection;
-use licensing::seat::heartbeat_max;
-use licensing::sharing::UnitLimits;
-use licensing::time::Span;
+use ledger::activation::ActivationTerms;
+use ledger::catalogue::{Entitlements, HolderPolicy, OfflineMode, PlanSettings, PlanTerms};
+use ledger::outcome::Rejection;
+use ledger::seat::heartbeat_max;
+use ledger::sharing::UnitLimits;
+use ledger::time::Span;
 use usher_api::http::resource::Edit;
 
 use super::plan_fields::PlanFields;

@@ -1,9 +1,9 @@
 //! Errors and warnings for settings of a request that conflict with the rest of the plan.
 
-use licensing::catalogue::{HolderPolicy, OfflineMode, Plan};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::sharing::{UnitTerms, is_simple_name};
+use ledger::Ledger;
+use ledger::catalogue::{HolderPolicy, OfflineMode, Plan};
+use ledger::outcome::Rejection;
+use ledger::sharing::{UnitTerms, is_simple_name};
 use serde_json::{Map, Value};
 use usher_api::FieldError;
 use usher_api::counting::LicenseKind;

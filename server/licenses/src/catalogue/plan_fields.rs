@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use licensing::activation::ActivationTerms;
-use licensing::catalogue::PlanSettings;
-use licensing::sharing::UnitTerms;
+use ledger::activation::ActivationTerms;
+use ledger::catalogue::PlanSettings;
+use ledger::sharing::UnitTerms;
 use serde::Serialize;
 use usher_api::http::resource::Edit;
 use utoipa::ToSchema;

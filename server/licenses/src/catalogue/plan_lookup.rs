@@ -1,7 +1,7 @@
 //! Finds the plan that a path or a request names, or explains what exists instead.
 
-use licensing::id::PlanId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::PlanId;
 use usher_api::Api;
 use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
@@ -92,7 +92,7 @@ fn with_capital(text: &str) -> String {
 const NAMED_MAX: usize = 10;
 
 /// The first plan codes, for an error message.
-fn some_of<'a>(plans: impl Iterator<Item = &'a licensing::catalogue::Plan>) -> String {
+fn some_of<'a>(plans: impl Iterator<Item = &'a ledger::catalogue::Plan>) -> String {
     let mut codes: Vec<String> = plans.map(|plan| format!("`{}`", plan.code)).collect();
     codes.sort_unstable();
     if codes.len() > NAMED_MAX {
@@ -122,7 +122,7 @@ fn find(ledger: &Ledger, text: &str) -> Result<PlanId, Missing> {
     }
     let mut of_code = ledger.plans(None).filter(|plan| &*plan.code == text);
     let plan = of_code.next().ok_or_else(missing)?;
-    let name = |plan: &licensing::catalogue::Plan| {
+    let name = |plan: &ledger::catalogue::Plan| {
         let product = ledger.product(plan.product)?;
         Some(format!("{}:{}", product.code, plan.code))
     };

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use licensing::catalogue::Plan;
-use licensing::ledger::Ledger;
-use licensing::meter::{AMOUNT_MAX, Meter, Meters, Period};
+use ledger::Ledger;
+use ledger::catalogue::Plan;
+use ledger::meter::{AMOUNT_MAX, Meter, Meters, Period};
 use serde::{Deserialize, Deserializer, Serialize};
 use usher_api::FieldError;
 use usher_api::http::counts::by_name;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::{HolderPolicy, OfflineMode, PlanTerms};
+use ledger::catalogue::{HolderPolicy, OfflineMode, PlanTerms};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

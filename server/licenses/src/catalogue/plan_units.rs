@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::sharing::{self, UnitTerms};
+use ledger::sharing::{self, UnitTerms};
 use serde::{Deserialize, Deserializer, Serialize};
 use usher_api::http::counts::{CountsBody, by_name};
 use usher_api::http::extract::Object;

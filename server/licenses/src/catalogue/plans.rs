@@ -2,17 +2,17 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::activation::ActivationTerms;
-use licensing::catalogue::{
+use ledger::Ledger;
+use ledger::activation::ActivationTerms;
+use ledger::catalogue::{
     CreatePlan, Entitlements, Plan as Row, PlanSetting, PlanSettings, PutPlan, TokenLimits, UpdatePlan,
 };
-use licensing::command::Command;
-use licensing::id::{PlanId, ProductId};
-use licensing::ledger::Ledger;
-use licensing::loan::{DAYS_MAX, days_max};
-use licensing::outcome::Kind;
-use licensing::version::Feature;
-use licensing::write::Write;
+use ledger::command::Command;
+use ledger::id::{PlanId, ProductId};
+use ledger::loan::{DAYS_MAX, days_max};
+use ledger::outcome::Kind;
+use ledger::version::Feature;
+use ledger::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::auth::steps::Steps;
@@ -206,7 +206,7 @@ pub(crate) async fn list_plans(
         &api,
         query.limit,
         query.cursor,
-        |ledger, plan: &licensing::catalogue::Plan| {
+        |ledger, plan: &ledger::catalogue::Plan| {
             let of_product = product.is_none_or(|text| product_id(ledger, text) == Some(plan.product));
             let matches = of_product && (contains(&plan.code, search) || contains(&plan.name, search));
             matches.then(|| Plan::of(&api, ledger, plan))
@@ -411,11 +411,7 @@ fn checked_changes(
         let is_kind = matches!(setting, PlanSetting::Activation(_));
         api.require(setting.needs(), if is_kind { "seat" } else { setting.name() })?;
     }
-    if after
-        .units
-        .as_ref()
-        .is_some_and(licensing::sharing::UnitTerms::are_many)
-    {
+    if after.units.as_ref().is_some_and(ledger::sharing::UnitTerms::are_many) {
         api.require(Feature::ManyUnits, "units")?;
     }
     if changes.len() > 1 && !api.cluster().ledger(|ledger| ledger.supports(Feature::SettingLists)) {

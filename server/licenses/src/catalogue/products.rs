@@ -2,11 +2,11 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::catalogue::{CreateProduct, UpdateProduct};
-use licensing::command::Command;
-use licensing::id::ProductId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
+use ledger::Ledger;
+use ledger::catalogue::{CreateProduct, UpdateProduct};
+use ledger::command::Command;
+use ledger::id::ProductId;
+use ledger::outcome::Kind;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -48,7 +48,7 @@ pub(crate) struct Product {
 }
 
 impl Product {
-    fn of(ledger: &Ledger, product: &licensing::catalogue::Product) -> Self {
+    fn of(ledger: &Ledger, product: &ledger::catalogue::Product) -> Self {
         let activation = Activation::of(ledger, product.id);
         Self {
             id: Id(product.id),
@@ -152,7 +152,7 @@ pub(crate) async fn list_products(
 ) -> Result<Answer<Page<Product>>, ApiError> {
     let search = query.search.as_deref().unwrap_or_default();
     let matches =
-        |product: &licensing::catalogue::Product| contains(&product.code, search) || contains(&product.name, search);
+        |product: &ledger::catalogue::Product| contains(&product.code, search) || contains(&product.name, search);
     list(&api, query.limit, query.cursor, |ledger, product| {
         matches(product).then(|| Product::of(ledger, product))
     })

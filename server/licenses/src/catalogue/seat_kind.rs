@@ -1,9 +1,9 @@
 //! The kind of a plan's seats and the settings of activations, in responses.
 
-use licensing::activation::ActivationTerms;
-use licensing::id::PlanId;
-use licensing::ledger::Ledger;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::activation::ActivationTerms;
+use ledger::id::PlanId;
+use ledger::time::Span;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

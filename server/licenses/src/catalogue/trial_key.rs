@@ -1,10 +1,10 @@
 //! The license behind a trial plan. Its key ships in the application, so the key is derived and can be shown again.
 
-use licensing::catalogue::{CreateCustomer, CreateLicense, Entitlements, License, LicenseStatus};
-use licensing::command::Command;
-use licensing::id::{CustomerId, LicenseId, PlanId, ProductId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
+use ledger::Ledger;
+use ledger::catalogue::{CreateCustomer, CreateLicense, Entitlements, License, LicenseStatus};
+use ledger::command::Command;
+use ledger::id::{CustomerId, LicenseId, PlanId, ProductId};
+use ledger::outcome::Rejection;
 use pasted::LicenseKey;
 use usher_api::auth::steps::Steps;
 use usher_api::counting::LicenseKind;

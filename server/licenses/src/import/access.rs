@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::time::{At, Span};
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::time::{At, Span};
 
 use super::lists::named_rows;
 use super::report::ImportEffect;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
-use licensing::time::At;
+use ledger::time::At;
 use pasted::{DayOrTime, Edge, excerpt};
 use spreadsheet::{DateFault, DateOrder, DateOrders, Written, letters};
 

@@ -4,12 +4,12 @@
 
 use std::collections::VecDeque;
 
-use licensing::catalogue::{CreateCustomer, LicenseStatus, SeatLimit};
-use licensing::command::Command;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::Span;
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::catalogue::{CreateCustomer, LicenseStatus, SeatLimit};
+use ledger::command::Command;
+use ledger::id::LicenseId;
+use ledger::time::Span;
+use ledger::write::Write;
 use usher_api::http::id::Id;
 use usher_api::http::time::Timestamp;
 
@@ -199,7 +199,7 @@ impl<'a> Builder<'a> {
         &self,
         ledger: &Ledger,
         License { row, terms, .. }: &License<'_>,
-        stored: &licensing::catalogue::License,
+        stored: &ledger::catalogue::License,
         compared: &differences::Compared,
     ) {
         let before = (stored, ledger.dates(stored.id).late);
@@ -227,7 +227,7 @@ impl<'a> Builder<'a> {
 
     fn existing(
         &mut self,
-        stored: &licensing::catalogue::License,
+        stored: &ledger::catalogue::License,
         mut compared: differences::Compared,
         shown: &mut ImportedLicense,
     ) {

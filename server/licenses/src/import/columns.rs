@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use licensing::id::{CustomerId, LicenseId};
+use ledger::id::{CustomerId, LicenseId};
 use spreadsheet::{DateFault, DateOrders, Table, letters};
 use usher_api::http::problem::ApiError;
 

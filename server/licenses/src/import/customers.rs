@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
-use licensing::catalogue;
-use licensing::id::CustomerId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue;
+use ledger::id::CustomerId;
 use usher_api::Api;
 use usher_api::http::text::{Name, Reference};
 use usher_node::email;

@@ -1,14 +1,14 @@
 //! Compares rows with the stored customers and licenses, and makes the commands that apply the differences.
 
-use licensing::catalogue::{
+use ledger::Ledger;
+use ledger::catalogue::{
     self, Dates, Entitlements, LicenseStatus, PutLicense, TokenLimits, UpdateCustomer, UpdateLicense,
 };
-use licensing::command::Command;
-use licensing::id::{PlanId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
-use licensing::write::Write;
+use ledger::command::Command;
+use ledger::id::{PlanId, SecretHash};
+use ledger::time::{At, Span};
+use ledger::version::Feature;
+use ledger::write::Write;
 use usher_api::counting::{LicenseKind, UNLIMITED};
 use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;

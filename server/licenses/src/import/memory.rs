@@ -1,6 +1,6 @@
 //! Refuses a table if this node lacks the memory to read it, or if another node lacks the memory to store it.
 
-use licensing::time::Span;
+use ledger::time::Span;
 use raft::ProposeError;
 use usher_api::Api;
 use usher_api::http::code::Code;

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use licensing::catalogue::{CreateLicense, Dates, FirstUse, LicenseSetting, PutLicense, Term};
-use licensing::command::Command;
-use licensing::id::{CustomerId, LicenseId, PlanId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::site::POOLS_MAX;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::catalogue::{CreateLicense, Dates, FirstUse, LicenseSetting, PutLicense, Term};
+use ledger::command::Command;
+use ledger::id::{CustomerId, LicenseId, PlanId, SecretHash};
+use ledger::site::POOLS_MAX;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
+use ledger::write::Write;
 use usher_api::clocks::today_is_unknown;
 use usher_api::counting::LicenseKind;
 use usher_api::http::problem::ApiError;

@@ -1,8 +1,8 @@
 //! The plans that a table can name.
 
-use licensing::catalogue;
-use licensing::id::{PlanId, ProductId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue;
+use ledger::id::{PlanId, ProductId};
 use spreadsheet::letters;
 use usher_api::counting::LicenseKind;
 

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use licensing::version::Feature;
+use ledger::version::Feature;
 use spreadsheet::{Encoding, Fault, Options, Table, letters};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;

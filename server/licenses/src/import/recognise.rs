@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::catalogue::LicenseStatus;
-use licensing::id::{CustomerId, LicenseId, PlanId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::{CustomerId, LicenseId, PlanId};
 use pasted::LicenseKey;
 use usher_api::Api;
 use usher_api::counting::LicenseKind;
@@ -97,8 +97,7 @@ impl Search<'_> {
         let in_table: BTreeSet<_> = unnamed.map(|license| first_of(license).1).collect();
         let doubles = |license: &&License<'_>| {
             let (customer, first) = first_of(license);
-            let stands =
-                |stored: &licensing::catalogue::License| !matches!(stored.status, LicenseStatus::Revoked { .. });
+            let stands = |stored: &ledger::catalogue::License| !matches!(stored.status, LicenseStatus::Revoked { .. });
             !in_table.contains(&first)
                 && self.is_free(first, customer, license)
                 && self.ledger(|ledger| ledger.license(first).is_some_and(stands))

@@ -1,7 +1,7 @@
 //! The values of a license in a row.
 
-use licensing::catalogue::Entitlements;
-use licensing::time::{At, Span};
+use ledger::catalogue::Entitlements;
+use ledger::time::{At, Span};
 use pasted::{LicenseKey, excerpt};
 use spreadsheet::{Numbers, letters};
 use usher_api::counting::{LicenseKind, UNLIMITED};

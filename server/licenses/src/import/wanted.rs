@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::catalogue::LicenseStatus;
-use licensing::id::{CustomerId, LicenseId, PlanId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::{CustomerId, LicenseId, PlanId, SecretHash};
+use ledger::time::At;
 use usher_api::Api;
 use usher_api::http::text::Reference;
 

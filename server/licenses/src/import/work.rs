@@ -4,11 +4,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::future::try_join_all;
-use licensing::catalogue::{CreateLicense, LicenseStatus};
-use licensing::command::Command;
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::catalogue::{CreateLicense, LicenseStatus};
+use ledger::command::Command;
+use ledger::outcome::Outcome;
+use ledger::write::Write;
 use raft::ProposeError;
 use tokio::time::{Instant, sleep};
 use usher_api::Api;

@@ -1,10 +1,10 @@
 //! Finds out why an activation has ended. The ledger does not store the reason, so it is inferred from the permit's
 //! dates or read from the history.
 
-use licensing::activation::{Deactivation, Presented};
-use licensing::audit::{AuditEvent, AuditLeaf, Topic};
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::activation::{Deactivation, Presented};
+use ledger::audit::{AuditEvent, AuditLeaf, Topic};
+use ledger::id::LicenseId;
 use storage::checkpoint::{Order, StateFile};
 use usher_api::Api;
 use usher_api::http::machine::EndReason;

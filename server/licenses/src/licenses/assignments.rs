@@ -5,13 +5,13 @@ use std::sync::Arc;
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::actor::Actor;
-use licensing::command::Command;
-use licensing::id::{HolderKey, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Kind, Rejection};
-use licensing::people::Person;
-use licensing::seat::Assignment as Row;
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::command::Command;
+use ledger::id::{HolderKey, LicenseId};
+use ledger::outcome::{Kind, Rejection};
+use ledger::people::Person;
+use ledger::seat::Assignment as Row;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, actor_text};
@@ -62,7 +62,7 @@ impl Assignment {
     fn of(ledger: &Ledger, caller: &Caller, row: &Row) -> Self {
         let person = person(ledger, caller, &row.email);
         let sessions = ledger
-            .session_numbers_of(row.license, Some((row.holder, licensing::id::SessionNo::default())))
+            .session_numbers_of(row.license, Some((row.holder, ledger::id::SessionNo::default())))
             .take_while(|(holder, _)| *holder == row.holder);
         Self {
             email: row.email.to_string(),

@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use licensing::catalogue::License;
-use licensing::id::{LicenseId, ProductId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::id::{LicenseId, ProductId};
 use tokio::task::yield_now;
 use tokio::time::timeout;
 use usher_api::Api;

@@ -1,14 +1,14 @@
 //! Changes to licenses.
 
 use axum::extract::State;
-use licensing::catalogue::{Dates, FirstUse, License as Row, LicenseSetting, PutLicense, TokenLimits, UpdateLicense};
-use licensing::command::Command;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::outcome::{Kind, Rejection};
-use licensing::time::Span;
-use licensing::version::Feature;
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::catalogue::{Dates, FirstUse, License as Row, LicenseSetting, PutLicense, TokenLimits, UpdateLicense};
+use ledger::command::Command;
+use ledger::id::LicenseId;
+use ledger::outcome::{Kind, Rejection};
+use ledger::time::Span;
+use ledger::version::Feature;
+use ledger::write::Write;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

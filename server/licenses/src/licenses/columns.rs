@@ -1,11 +1,11 @@
 //! The values by which licenses are sorted, filtered and searched.
 
-use licensing::catalogue::License;
-use licensing::id::LicenseId;
-use licensing::ledger::{Change, Ledger};
-use licensing::row::RowKey;
-use licensing::site::AT_SITE;
-use licensing::time::At;
+use ledger::catalogue::License;
+use ledger::id::LicenseId;
+use ledger::row::RowKey;
+use ledger::site::AT_SITE;
+use ledger::time::At;
+use ledger::{Change, Ledger};
 use serde::Deserialize;
 use usher_api::http::sort_key::SortKey;
 use usher_api::index::{Column, Outdated};

@@ -1,12 +1,12 @@
 //! Records trial conversions: licenses that were first used on a computer which had a trial. A computer's hashes differ
 //! for each license, so a conversion can only be detected during an acquire.
 
-use licensing::activation::Hardware;
-use licensing::document::Collection;
-use licensing::id::{ActivationNo, DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::activation::Hardware;
+use ledger::document::Collection;
+use ledger::id::{ActivationNo, DocumentId, LicenseId};
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Transaction};
 

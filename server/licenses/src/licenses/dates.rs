@@ -1,13 +1,13 @@
 //! The term, the late period and the end of updates of a license, in requests and responses.
 
 use jiff::tz::TimeZone;
-use licensing::catalogue::{CreateLicense, Dates, License, PutLicense, Term};
-use licensing::command::Command;
-use licensing::id::PlanId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
-use licensing::write::Write;
+use ledger::Ledger;
+use ledger::catalogue::{CreateLicense, Dates, License, PutLicense, Term};
+use ledger::command::Command;
+use ledger::id::PlanId;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
+use ledger::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::clocks::today_is_unknown;
 use usher_api::http::problem::ApiError;

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::id::LicenseId;
+use ledger::command::Command;
+use ledger::id::LicenseId;
 use tokio::time::{Instant, sleep};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -1,11 +1,11 @@
 //! Changes the end of a license: to a date, or by a duration.
 
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::LicenseId;
+use ledger::outcome::Kind;
+use ledger::version::Feature;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

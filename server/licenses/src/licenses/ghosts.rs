@@ -3,8 +3,8 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::id::HolderKey;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::HolderKey;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use licensing::audit::{AuditEvent, AuditLeaf};
-use licensing::id::{HolderKey, Seq, SessionNo};
+use ledger::audit::{AuditEvent, AuditLeaf};
+use ledger::id::{HolderKey, Seq, SessionNo};
 use storage::checkpoint::StateFile;
 use usher_api::http::problem::ApiError;
 

@@ -2,13 +2,13 @@
 //! license.
 
 use axum::extract::State;
-use licensing::activation::Mover;
-use licensing::catalogue::{OldKey, ReplaceKey, UpdateLicense};
-use licensing::command::Command;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::outcome::{Kind, Outcome, Rejection};
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::activation::Mover;
+use ledger::catalogue::{OldKey, ReplaceKey, UpdateLicense};
+use ledger::command::Command;
+use ledger::id::LicenseId;
+use ledger::outcome::{Kind, Outcome, Rejection};
+use ledger::time::Span;
 use pasted::LicenseKey;
 use serde::Deserialize;
 use usher_api::Api;

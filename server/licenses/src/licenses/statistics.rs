@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::catalogue::License;
-use licensing::history::Refusal;
-use licensing::id::{LicenseId, ProductId};
-use licensing::ledger::Ledger;
-use licensing::sharing::Counter;
-use licensing::time::{At, Hour, Span};
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::history::Refusal;
+use ledger::id::{LicenseId, ProductId};
+use ledger::sharing::Counter;
+use ledger::time::{At, Hour, Span};
 use serde::Serialize;
 use sha2::{Digest, Sha256};
 use usher_api::counting::{Amount, Count};

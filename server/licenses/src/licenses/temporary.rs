@@ -1,8 +1,8 @@
 //! What a license has only until a date: extra seats, and its previous key.
 
 use axum::extract::State;
-use licensing::catalogue;
-use licensing::command::Command;
+use ledger::catalogue;
+use ledger::command::Command;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,9 +2,9 @@
 
 use axum::extract::State;
 use jiff::tz::TimeZone;
-use licensing::id::Seq;
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::Seq;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

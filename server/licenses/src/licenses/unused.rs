@@ -1,7 +1,7 @@
 //! The licenses of a batch that no application has used yet.
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::LicenseId;
 
 /// The reason with which a batch suspends them. Applications show it. It also marks the licenses that reinstating the
 /// batch may change, so never reword it.

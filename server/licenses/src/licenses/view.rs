@@ -1,11 +1,11 @@
 //! The license resource.
 
-use licensing::catalogue::{Customer, LicenseStatus, Plan, Product};
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::seat::Seats;
-use licensing::sharing::Counter;
+use ledger::Ledger;
+use ledger::catalogue::{Customer, LicenseStatus, Plan, Product};
+use ledger::id::LicenseId;
+use ledger::outcome::Kind;
+use ledger::seat::Seats;
+use ledger::sharing::Counter;
 use pasted::{LicenseKey, name};
 use serde::Serialize;
 use usher_api::Api;
@@ -116,7 +116,7 @@ pub struct ExtraSeats {
 }
 
 impl ExtraSeats {
-    pub fn of(extra: &licensing::catalogue::ExtraSeats) -> Self {
+    pub fn of(extra: &ledger::catalogue::ExtraSeats) -> Self {
         Self {
             seats: extra.seats,
             until: Timestamp(extra.until),
@@ -212,7 +212,7 @@ pub(crate) struct SeatCount {
 
 impl License {
     /// The license with its plan, product and customer.
-    pub fn of(api: &Api, ledger: &Ledger, license: &licensing::catalogue::License) -> Option<Self> {
+    pub fn of(api: &Api, ledger: &Ledger, license: &ledger::catalogue::License) -> Option<Self> {
         let plan = ledger.plan(license.plan)?;
         let product = ledger.product(plan.product)?;
         let customer = ledger.customer(license.customer)?;

@@ -4,9 +4,9 @@ use std::collections::HashMap;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::id::{CustomerId, HolderKey, LicenseId, PlanId, SessionName, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::seat::{Session as Row, SessionClient, SessionState};
+use ledger::Ledger;
+use ledger::id::{CustomerId, HolderKey, LicenseId, PlanId, SessionName, SessionNo};
+use ledger::seat::{Session as Row, SessionClient, SessionState};
 use serde::Deserialize;
 use tokio::task::coop::consume_budget;
 use usher_api::Api;

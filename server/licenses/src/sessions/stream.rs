@@ -13,7 +13,7 @@ use axum::http::header::CACHE_CONTROL;
 use axum::response::sse::{Event, Sse};
 use axum::response::{IntoResponse, Response};
 use futures::stream;
-use licensing::seat::SessionState;
+use ledger::seat::SessionState;
 use raft::{SessionChanges, SessionUpdate};
 use serde::{Deserialize, Deserializer, Serialize};
 use tokio::sync::{broadcast, watch};

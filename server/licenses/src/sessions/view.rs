@@ -1,13 +1,13 @@
 //! The session resource, identified by its public name.
 
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::id::{LicenseId, SessionName};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::people::User;
-use licensing::seat::{ClientInfo, EndCause, EndedSession, Session as LiveSession, SessionState};
-use licensing::sharing::Tenure;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::{LicenseId, SessionName};
+use ledger::outcome::Rejection;
+use ledger::people::User;
+use ledger::seat::{ClientInfo, EndCause, EndedSession, Session as LiveSession, SessionState};
+use ledger::sharing::Tenure;
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, OwnCall};

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::sharing::{Counter, Effect, REMOVED_USERS, Rules, Subject};
+use ledger::sharing::{Counter, Effect, REMOVED_USERS, Rules, Subject};
 
 use super::names::{Names, name_of, spoken};
 

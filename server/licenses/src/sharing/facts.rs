@@ -4,7 +4,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use licensing::sharing::Rules;
+use ledger::sharing::Rules;
 
 /// The longest fact that the ledger accepts.
 const CHARS_MAX: usize = 255;

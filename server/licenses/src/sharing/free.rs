@@ -5,11 +5,11 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::catalogue::License;
-use licensing::id::{LicenseId, SecretHash, decode_base32, prefixed_base32};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::sharing::{Counter, UnitTerms, listed_near};
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::id::{LicenseId, SecretHash, decode_base32, prefixed_base32};
+use ledger::outcome::Kind;
+use ledger::sharing::{Counter, UnitTerms, listed_near};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, FREE_TOKEN_PREFIX};

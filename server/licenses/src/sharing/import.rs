@@ -3,9 +3,9 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::ledger::Ledger;
-use licensing::sharing::{REMOVED_USERS, Rules, Subject};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::sharing::{REMOVED_USERS, Rules, Subject};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -1,9 +1,9 @@
 //! The free seats and units that are shown to people and schedulers. They must be what an acquire gets.
 
-use licensing::catalogue::LicenseStatus;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::sharing::{Counter, Level};
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::LicenseId;
+use ledger::sharing::{Counter, Level};
 
 /// The levels of a license's seats and units, in this order.
 pub(super) fn shown(ledger: &Ledger, license: LicenseId) -> Vec<(Counter, Level)> {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use licensing::sharing::Subject;
+use ledger::sharing::Subject;
 
 use super::rules_body::{is_second_form, network_text};
 

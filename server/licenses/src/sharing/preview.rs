@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::sharing::{Effect, Group, Per, Rule, Rules, Subject};
+use ledger::sharing::{Effect, Group, Per, Rule, Rules, Subject};
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::id::{LicenseId, TicketNo};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::seat::Session;
-use licensing::sharing::{Counter, Holding, Obstacle, Requester, Tenure, Ticket, Turn};
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::{LicenseId, TicketNo};
+use ledger::outcome::Outcome;
+use ledger::seat::Session;
+use ledger::sharing::{Counter, Holding, Obstacle, Requester, Tenure, Ticket, Turn};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,7 +2,7 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::sharing::Facts;
+use ledger::sharing::Facts;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -100,7 +100,7 @@ pub(super) async fn test_rules(
     Ok(Answer(RuleTestResult {
         allowed: demand.is_some(),
         priority: demand.map_or(0, |demand| demand.priority),
-        units: CountsBody(demand.map_or_default(licensing::sharing::Demand::units)),
+        units: CountsBody(demand.map_or_default(ledger::sharing::Demand::units)),
         met: met.collect(),
         problem: outcome
             .verdict

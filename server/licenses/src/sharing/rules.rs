@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::sharing::{PutRules, RuleChanges, Rules};
-use licensing::time::Span;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::LicenseId;
+use ledger::sharing::{PutRules, RuleChanges, Rules};
+use ledger::time::Span;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -177,11 +177,11 @@ pub(super) async fn set_rules(
     }
     let (if_version, rules) = (seen.or(new.if_version), Arc::new(new.read(&api, license, combine)?));
     let (current, version) = stored(&api, license);
-    let removes = |rules: &licensing::sharing::Rules| {
+    let removes = |rules: &ledger::sharing::Rules| {
         rules
             .groups
             .iter()
-            .any(|it| &*it.name == licensing::sharing::REMOVED_USERS)
+            .any(|it| &*it.name == ledger::sharing::REMOVED_USERS)
     };
     if removes(&rules) && !removes(&current) {
         api.require(Feature::RuleSettings, "groups")?;

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv6Addr};
 use std::sync::Arc;
 
 use ipnet::IpNet;
-use licensing::sharing::{self, Counter, Effect, Network, Subject};
+use ledger::sharing::{self, Counter, Effect, Network, Subject};
 use serde::{Deserialize, Serialize};
 use usher_api::http::extract::{Object, maybe_object};
 use usher_api::http::problem::ApiError;

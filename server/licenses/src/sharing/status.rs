@@ -1,8 +1,8 @@
 //! The current use of a license as anyone with its key can see it, similar to `lmstat`.
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::sharing::{Counter, Level};
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::sharing::{Counter, Level};
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::id::{AdditionNo, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::sharing::{ChangeUnits, Counter, Level, UnitChange, UnitTerms};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::{AdditionNo, LicenseId};
+use ledger::outcome::Kind;
+use ledger::sharing::{ChangeUnits, Counter, Level, UnitChange, UnitTerms};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

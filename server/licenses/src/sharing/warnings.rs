@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::sync::LazyLock;
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::sharing::{Counter, Effect, REMOVED_USERS, Rule, Rules, Subject, hidden_by_groups};
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::sharing::{Counter, Effect, REMOVED_USERS, Rule, Rules, Subject, hidden_by_groups};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use utoipa::ToSchema;

@@ -7,8 +7,8 @@ use axum::body::{Body, Bytes, to_bytes};
 use axum::http::header::{DATE, RETRY_AFTER};
 use axum::http::{HeaderMap, Request, Response};
 use instant_acme::{Account, BodyWrapper, BytesResponse, Error, HttpClient, NewAccount};
-use licensing::document::Collection;
-use licensing::time::Span;
+use ledger::document::Collection;
+use ledger::time::Span;
 use pasted::{Wanted, read_pem};
 use reqwest::Certificate;
 use serde::{Deserialize, Serialize};
@@ -120,7 +120,7 @@ impl Authority {
         worker.commit(transaction).await
     }
 
-    fn account_id(&self) -> licensing::id::DocumentId {
+    fn account_id(&self) -> ledger::id::DocumentId {
         documents::id_of(&[self.directory.as_str()])
     }
 

@@ -1,7 +1,7 @@
 //! Why there is no new certificate, and what to do about it.
 
 use instant_acme::{Error, Problem};
-use licensing::time::Span;
+use ledger::time::Span;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -20,7 +20,7 @@ use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::time::At;
+use ledger::time::At;
 use raft::Cluster;
 use raft::platform::Platform;
 

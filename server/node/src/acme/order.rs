@@ -7,9 +7,9 @@ use instant_acme::{
     Account, AuthorizationStatus, CertificateIdentifier, ChallengeStatus, ChallengeType, Error, Identifier, NewOrder,
     Order, OrderStatus, RetryPolicy,
 };
-use licensing::id::Seq;
-use licensing::outcome::Rejection;
-use licensing::time::{At, Span};
+use ledger::id::Seq;
+use ledger::outcome::Rejection;
+use ledger::time::{At, Span};
 use rcgen::{CertificateParams, DistinguishedName, KeyPair};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject;

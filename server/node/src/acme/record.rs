@@ -1,9 +1,9 @@
 //! The stored state of a public name, and the calculation of when its next certificate is ordered.
 
-use licensing::document::Collection;
-use licensing::id::DocumentId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::DocumentId;
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 
 use super::failure::{Cause, Failed};

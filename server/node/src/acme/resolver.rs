@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::document::DocumentKey;
-use licensing::id::Seq;
-use licensing::time::At;
+use ledger::document::DocumentKey;
+use ledger::id::Seq;
+use ledger::time::At;
 use raft::platform::BoxStream;
 use rcgen::{CertificateParams, CustomExtension, KeyPair};
 use rustls::crypto::aws_lc_rs::sign::any_supported_type;

@@ -1,7 +1,7 @@
 //! The state of each public name, for the API and the metrics.
 
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 
 use super::PublicCertificates;
 use super::failure::Cause;

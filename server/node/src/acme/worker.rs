@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use licensing::version::Feature;
+use ledger::version::Feature;
 use tokio::time::sleep;
 
 use super::PublicCertificates;

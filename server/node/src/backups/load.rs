@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use backup::{Location, Locked, PrivateKey, Reader, Store};
-use licensing::invariants::check_ledger;
-use licensing::version::ClusterVersion;
+use ledger::invariants::check_ledger;
+use ledger::version::ClusterVersion;
 use storage::archive::{Import, Imported};
 use storage::disk::Disk;
 

@@ -71,7 +71,7 @@ impl LostChanges {
 
 /// Whether the ledger has the backup's last audit record, as far as this node can tell.
 async fn is_continued(cluster: &Cluster, backup: &Manifest) -> Result<bool> {
-    if backup.audit_records > cluster.ledger(licensing::ledger::Ledger::audit_size) {
+    if backup.audit_records > cluster.ledger(ledger::Ledger::audit_size) {
         return Ok(false);
     }
     let own = last_audit_hash(cluster.latest_history().await?, backup.audit_records).await?;

@@ -2,7 +2,7 @@
 //!
 //! Peers that run other releases read a [`Report`], so its fields must not change.
 
-use licensing::time::{At, Span};
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use utoipa::ToSchema;

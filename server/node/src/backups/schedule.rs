@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use backup::{Listed, Name, Receipt, Store};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::time::{At, Span};
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use tokio::task::JoinError;

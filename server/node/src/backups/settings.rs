@@ -1,7 +1,7 @@
 //! Where and how often a node makes backups.
 
 use backup::{Location, PublicKey, Retention};
-use licensing::time::Span;
+use ledger::time::Span;
 
 /// Where and how often a node makes backups.
 #[derive(Debug, Clone)]

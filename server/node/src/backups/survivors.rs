@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use anyhow::Result;
 use futures::future::join_all;
-use licensing::cluster::Node;
-use licensing::id::encode_base32;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::cluster::Node;
+use ledger::id::encode_base32;
 use raft::Identity;
 use raft::platform::Net;
 use rustls::{ClientConfig, RootCertStore};

@@ -1,7 +1,7 @@
 //! Converts between the times of the ledger and those of manifests.
 
 use jiff::Timestamp;
-use licensing::time::At;
+use ledger::time::At;
 use raft::platform::{Clock, SystemClock};
 
 pub(super) fn system_time() -> Timestamp {

@@ -8,8 +8,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, bail};
-use licensing::id::NodeId;
-use licensing::time::At;
+use ledger::id::NodeId;
+use ledger::time::At;
 use raft::{Authority, Identity};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

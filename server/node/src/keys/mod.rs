@@ -82,7 +82,7 @@ impl Secrets {
 
     /// Decodes the result of [`to_bytes`](Self::to_bytes).
     pub fn from_bytes(bytes: &[u8]) -> Result<Self> {
-        let wire: SecretsOnTheWire = licensing::encoding::decode(bytes)
+        let wire: SecretsOnTheWire = ledger::encoding::decode(bytes)
             .context("the cluster's secrets cannot be read; do both nodes run the same version?")?;
         Ok(Self {
             lookup: LookupKey::from_bytes(wire.lookup),

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use licensing::time::Span;
+use ledger::time::Span;
 
 use super::quota::Quota;
 
@@ -28,7 +28,7 @@ const TIDY_EVERY_MS: u64 = 60_000;
 /// The shortest `Retry-After` for a limited caller.
 const WAIT_MIN: Span = Span::from_secs(5);
 
-/// One unit of a budget pays for a command of up to this [weight](licensing::ledger::Ledger::weigh).
+/// One unit of a budget pays for a command of up to this [weight](ledger::Ledger::weigh).
 const UNIT_BYTES: u64 = 4 << 10;
 
 /// The units that a command of this weight costs.

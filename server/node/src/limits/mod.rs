@@ -16,7 +16,7 @@ pub mod tally;
 pub mod turns;
 pub mod work;
 
-use licensing::time::Span;
+use ledger::time::Span;
 
 pub use callers::ApiLimits;
 

@@ -4,8 +4,8 @@
 //! network switch. The licenses that store the most per seat are therefore limited first, and always before the memory
 //! is full.
 
-use licensing::id::LicenseId;
-use licensing::ledger::{Ledger, RESULT_BYTES};
+use ledger::id::LicenseId;
+use ledger::{Ledger, RESULT_BYTES};
 
 /// The memory of a typical live session. Settings and metrics use this as their unit of capacity.
 pub const SESSION_BYTES: u64 = 768;

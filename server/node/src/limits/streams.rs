@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::id::CustomerId;
+use ledger::id::CustomerId;
 
 /// The maximum number of streams per node.
 const STREAMS_MAX: u64 = 256;

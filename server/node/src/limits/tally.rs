@@ -8,12 +8,12 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use licensing::document::Collection;
-use licensing::history::Refusal;
-use licensing::id::{CustomerId, DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Hour};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::history::Refusal;
+use ledger::id::{CustomerId, DocumentId, LicenseId};
+use ledger::time::{At, Hour};
+use ledger::version::Feature;
 use raft::{Cluster, ProposeError};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

@@ -7,10 +7,10 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::id::LicenseId;
+use ledger::id::LicenseId;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-/// The [steps](licensing::ledger::Ledger::work) that one license may have under way: about 5 ms.
+/// The [steps](ledger::Ledger::work) that one license may have under way: about 5 ms.
 const STEPS_AT_ONCE: u32 = 50_000;
 
 /// Commands with fewer steps are as fast as any other command, and are not limited.

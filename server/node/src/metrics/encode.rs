@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use licensing::time::At;
+use ledger::time::At;
 use prometheus_client::encoding::{DescriptorEncoder, EncodeMetric, MetricEncoder};
 use prometheus_client::metrics::MetricType;
 use prometheus_client::metrics::counter::ConstCounter;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::id::DocumentId;
-use licensing::time::At;
+use ledger::id::DocumentId;
+use ledger::time::At;
 
 use crate::documents::Document;
 

@@ -1,7 +1,7 @@
 //! Reads documents without delaying seat calls.
 
-use licensing::document::Document as Row;
-use licensing::id::DocumentId;
+use ledger::document::Document as Row;
+use ledger::id::DocumentId;
 use raft::Cluster;
 
 use crate::documents::{self, Document, Stored};

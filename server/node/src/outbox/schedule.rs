@@ -5,10 +5,10 @@
 
 use std::marker::PhantomData;
 
-use licensing::document::{Collection, Document as Row, WRITES_MAX};
-use licensing::id::DocumentId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::document::{Collection, Document as Row, WRITES_MAX};
+use ledger::id::DocumentId;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 
 use super::index::{Index, Scheduled, Step};
@@ -169,8 +169,8 @@ impl<T: Scheduled> Schedule<T> {
 
 /// A test helper for the outboxes: builds a ledger whose leader has recorded `pending` pending documents.
 pub fn ledger_with_pending<T: Scheduled>(pending: usize, mut more: Transaction) -> Ledger {
-    use licensing::command::{Command, Entry, Proposal};
-    use licensing::version::ClusterVersion;
+    use ledger::command::{Command, Entry, Proposal};
+    use ledger::version::ClusterVersion;
 
     let mut ledger = Ledger::new();
     let entry = |command| Entry::at(At::from_ms(0), vec![Proposal::by_system(command)]);

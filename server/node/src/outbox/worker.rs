@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::time::At;
 use raft::Cluster;
 use raft::platform::Platform;
 

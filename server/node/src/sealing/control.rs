@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, ensure};
-use licensing::time::At;
+use ledger::time::At;
 use raft::STEP_UNPROVEN_MAX;
 use raft::platform::SystemEntropy;
 use serde::de::DeserializeOwned;

@@ -17,7 +17,7 @@ use super::sealer::{Passphrase, Sealer};
 use crate::config::{ApiUrl, Config};
 use crate::keys::{KeyFile, Keys, TOKEN_FILE};
 
-use licensing::version::Feature;
+use ledger::version::Feature;
 
 /// How often the seal key is checked for changes, or retried after a failure.
 const LOOK_EVERY: Duration = Duration::from_secs(1);

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Hour, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::id::LicenseId;
+use ledger::time::{At, Hour, Span};
+use ledger::version::Feature;
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::outbox::Worker;
 

@@ -1,11 +1,11 @@
 //! Tracks whether mail works. The leader tests each revision of the settings once, and then uses the results of real
 //! mails.
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, Seq};
-use licensing::ledger::Ledger;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, Seq};
+use ledger::time::At;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::http::time::Timestamp;
 use usher_node::documents::{self, Document, ONLY, Stored, Transaction};

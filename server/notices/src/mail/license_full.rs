@@ -5,11 +5,11 @@ use std::ops::Range;
 use std::time::Duration;
 
 use anyhow::Result;
-use licensing::audit::{AuditEvent, AuditLeaf, Topic};
-use licensing::id::{HolderKey, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::time::{At, Hour};
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, AuditLeaf, Topic};
+use ledger::id::{HolderKey, LicenseId};
+use ledger::outcome::Rejection;
+use ledger::time::{At, Hour};
 use storage::checkpoint::Order;
 use usher_node::documents::Transaction;
 use usher_node::outbox::Worker;

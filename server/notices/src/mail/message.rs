@@ -1,9 +1,9 @@
 //! A mail in the outbox, and its states.
 
-use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{CustomerId, DocumentId, LicenseId};
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, ONLY, Transaction};
 use usher_node::encrypted::Encrypted;
@@ -296,7 +296,7 @@ pub fn is_queued(ledger: &Ledger, kind: Kind, object: &str, attempt: u64) -> boo
 
 #[cfg(test)]
 mod tests {
-    use licensing::command::{Entry, Proposal};
+    use ledger::command::{Entry, Proposal};
     use usher_node::keyed_hash::LookupKey;
     use usher_node::outbox::ledger_with_pending;
 

@@ -5,11 +5,11 @@
 use std::time::Duration;
 
 use anyhow::Result;
-use licensing::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
-use licensing::catalogue::LicenseStatus;
-use licensing::ledger::Ledger;
-use licensing::meter::{Balance, MeterEvent, Period};
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
+use ledger::catalogue::LicenseStatus;
+use ledger::meter::{Balance, MeterEvent, Period};
+use ledger::time::At;
 use storage::checkpoint::Order;
 use usher_api::counting::grouped;
 use usher_api::{Timestamp, time_zone};

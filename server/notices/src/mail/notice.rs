@@ -2,11 +2,11 @@
 
 use std::cmp::Reverse;
 
-use licensing::id::{CustomerId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::people::{Person, Role};
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::{CustomerId, LicenseId};
+use ledger::people::{Person, Role};
+use ledger::time::At;
+use ledger::version::Feature;
 use usher_node::documents::Transaction;
 use usher_node::encrypted::Encrypted;
 

@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::document::Collection;
-use licensing::ledger::Ledger;
-use licensing::people::Role;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::people::Role;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, ONLY, Transaction};
 

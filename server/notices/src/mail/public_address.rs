@@ -1,8 +1,8 @@
 //! The address at which customers reach the cluster. It is stored with the settings of billing, as `return_url`, and also
 //! applies while Stripe is not connected.
 
-use licensing::document::{Collection, DocumentKey};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::{Collection, DocumentKey};
 use serde::Deserialize;
 use usher_node::documents::ONLY;
 

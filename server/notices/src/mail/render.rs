@@ -1,10 +1,10 @@
 //! Renders the subject, the text and the HTML of a mail.
 
 use jiff::tz::TimeZone;
-use licensing::catalogue::Branding;
-use licensing::catalogue::LicenseStatus;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::catalogue::Branding;
+use ledger::catalogue::LicenseStatus;
+use ledger::time::At;
 use usher_api::counting::{Count, LicenseKind, UNLIMITED};
 use usher_api::time_zone;
 use usher_licenses::catalogue::activation::{Activation, KEY};

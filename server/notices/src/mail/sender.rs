@@ -6,8 +6,8 @@
 
 use std::time::Duration;
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, Seq};
+use ledger::document::Collection;
+use ledger::id::{DocumentId, Seq};
 use tokio::time::Instant;
 use usher_node::documents::{CommitError, Document, Stored, Transaction};
 use usher_node::http_client::shortened;

@@ -1,9 +1,9 @@
 //! The vendor's SMTP server.
 
-use licensing::document::Collection;
-use licensing::id::ClusterId;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::ClusterId;
+use ledger::id::LicenseId;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, ONLY, Stored};
 use usher_node::encrypted::Encrypted;

@@ -2,9 +2,9 @@
 //!
 //! Keys and links are not variables. They follow the text, so no wording can omit them or put them into a subject.
 
-use licensing::document::Collection;
-use licensing::id::DocumentId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::DocumentId;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document};
 

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::{Error, Result};
-use licensing::time::Span;
+use ledger::time::Span;
 use reqwest::header::{CONTENT_TYPE, RETRY_AFTER};
 use reqwest::redirect::Policy;
 use reqwest::{Client, ClientBuilder, Proxy, Response};

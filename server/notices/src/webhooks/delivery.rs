@@ -1,9 +1,9 @@
 //! A delivery: one event for one endpoint, with its attempts.
 
-use licensing::document::Collection;
-use licensing::id::DocumentId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::DocumentId;
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use usher_api::Timestamp;

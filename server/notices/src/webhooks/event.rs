@@ -1,7 +1,7 @@
 //! Events.
 
-use licensing::id::encode_base32;
-use licensing::version::Feature;
+use ledger::id::encode_base32;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use usher_node::documents;

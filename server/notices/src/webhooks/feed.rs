@@ -7,11 +7,11 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use anyhow::Result;
-use licensing::audit::{AuditEvent, AuditLeaf, LeafV1};
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::command::Command;
-use licensing::document::Collection;
-use licensing::time::{At, Span};
+use ledger::audit::{AuditEvent, AuditLeaf, LeafV1};
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::command::Command;
+use ledger::document::Collection;
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, ONLY, Stored, Transaction};
 use usher_node::outbox::{Worker, read};

@@ -3,14 +3,14 @@
 
 use std::sync::Arc;
 
-use licensing::audit::{AuditEvent, LeafV1, Topic};
-use licensing::command::Command;
-use licensing::id::{ActivationNo, CustomerId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::meter::MeterEvent;
-use licensing::outcome::Rejection;
-use licensing::sharing::Counter;
-use licensing::time::Hour;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, LeafV1, Topic};
+use ledger::command::Command;
+use ledger::id::{ActivationNo, CustomerId, LicenseId};
+use ledger::meter::MeterEvent;
+use ledger::outcome::Rejection;
+use ledger::sharing::Counter;
+use ledger::time::Hour;
 use serde_json::{Value, json};
 use usher_api::Timestamp;
 use usher_api::counting::{Count, LicenseKind};

@@ -1,11 +1,11 @@
 //! Finds the licenses whose seats, units or entitlements changed because their plan changed.
 
-use licensing::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
-use licensing::catalogue::{CreatePlan, License, LicenseStatus, PlanTerms, SeatLimit, UpdatePlan};
-use licensing::command::Command;
-use licensing::id::{LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::sharing::Counts;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
+use ledger::catalogue::{CreatePlan, License, LicenseStatus, PlanTerms, SeatLimit, UpdatePlan};
+use ledger::command::Command;
+use ledger::id::{LicenseId, PlanId};
+use ledger::sharing::Counts;
 use storage::checkpoint::Order;
 use usher_licenses::licenses::unused::is_unused;
 use usher_node::outbox::Worker;

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use anyhow::Result;
 use futures::future::join_all;
-use licensing::document::Collection;
-use licensing::id::DocumentId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::DocumentId;
 use tokio::task::{AbortHandle, JoinSet};
 use usher_node::documents::{Stored, Transaction};
 use usher_node::networks::Networks;

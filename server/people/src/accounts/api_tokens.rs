@@ -2,13 +2,13 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::cluster::{ApiToken, Shop};
-use licensing::command::Command;
-use licensing::id::{ApiTokenId, CustomerId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::people::Role;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::cluster::{ApiToken, Shop};
+use ledger::command::Command;
+use ledger::id::{ApiTokenId, CustomerId};
+use ledger::outcome::Kind;
+use ledger::people::Role;
+use ledger::version::Feature;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -57,22 +57,22 @@ pub(crate) enum Scope {
 }
 
 impl Scope {
-    pub(crate) fn of(scope: licensing::cluster::Scope) -> Self {
+    pub(crate) fn of(scope: ledger::cluster::Scope) -> Self {
         match scope {
-            licensing::cluster::Scope::Admin | licensing::cluster::Scope::As(Role::Owner) => Self::Admin,
-            licensing::cluster::Scope::Heartbeats => Self::Heartbeats,
-            licensing::cluster::Scope::As(Role::Operator) => Self::Operator,
-            licensing::cluster::Scope::As(Role::Support) => Self::Support,
-            licensing::cluster::Scope::As(Role::Auditor) => Self::Auditor,
-            licensing::cluster::Scope::As(Role::MemberAdmin(_)) => Self::MemberAdmin,
-            licensing::cluster::Scope::As(Role::Member(_)) => Self::Member,
-            licensing::cluster::Scope::Sales(_) => Self::Sales,
-            licensing::cluster::Scope::Meters => Self::Meters,
+            ledger::cluster::Scope::Admin | ledger::cluster::Scope::As(Role::Owner) => Self::Admin,
+            ledger::cluster::Scope::Heartbeats => Self::Heartbeats,
+            ledger::cluster::Scope::As(Role::Operator) => Self::Operator,
+            ledger::cluster::Scope::As(Role::Support) => Self::Support,
+            ledger::cluster::Scope::As(Role::Auditor) => Self::Auditor,
+            ledger::cluster::Scope::As(Role::MemberAdmin(_)) => Self::MemberAdmin,
+            ledger::cluster::Scope::As(Role::Member(_)) => Self::Member,
+            ledger::cluster::Scope::Sales(_) => Self::Sales,
+            ledger::cluster::Scope::Meters => Self::Meters,
         }
     }
 
     /// The ledger's scope, with its customer. Fails if the scope requires a customer and there is none, or the reverse.
-    fn at(self, customer: Option<CustomerId>, shop: Option<&str>) -> Result<licensing::cluster::Scope, ApiError> {
+    fn at(self, customer: Option<CustomerId>, shop: Option<&str>) -> Result<ledger::cluster::Scope, ApiError> {
         if shop.is_some() && self != Self::Sales {
             return Err(ApiError::field("shop", "only for the scope sales; leave it out"));
         }
@@ -83,14 +83,14 @@ impl Scope {
                     "only member-admin and member belong to a customer; leave it out for this scope",
                 ));
             }
-            Self::Admin => return Ok(licensing::cluster::Scope::Admin),
-            Self::Heartbeats => return Ok(licensing::cluster::Scope::Heartbeats),
-            Self::Meters => return Ok(licensing::cluster::Scope::Meters),
+            Self::Admin => return Ok(ledger::cluster::Scope::Admin),
+            Self::Heartbeats => return Ok(ledger::cluster::Scope::Heartbeats),
+            Self::Meters => return Ok(ledger::cluster::Scope::Meters),
             Self::Sales => {
                 let shop = shop
                     .and_then(Shop::named)
                     .ok_or_else(|| ApiError::field("shop", Shop::EXPECTED));
-                return shop.map(licensing::cluster::Scope::Sales);
+                return shop.map(ledger::cluster::Scope::Sales);
             }
             Self::Operator => RoleName::Operator,
             Self::Support => RoleName::Support,
@@ -98,7 +98,7 @@ impl Scope {
             Self::MemberAdmin => RoleName::MemberAdmin,
             Self::Member => RoleName::Member,
         };
-        role.at(customer).map(licensing::cluster::Scope::As)
+        role.at(customer).map(ledger::cluster::Scope::As)
     }
 }
 
@@ -136,8 +136,8 @@ impl Token {
     fn of(ledger: &Ledger, token: &ApiToken) -> Self {
         let known = ledger.token_use(token.id);
         let (customer, shop) = match token.scope {
-            licensing::cluster::Scope::As(role) => (role.customer(), None),
-            licensing::cluster::Scope::Sales(shop) => (None, Some(shop.to_string())),
+            ledger::cluster::Scope::As(role) => (role.customer(), None),
+            ledger::cluster::Scope::Sales(shop) => (None, Some(shop.to_string())),
             _ => (None, None),
         };
         Self {

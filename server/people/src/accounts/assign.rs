@@ -1,9 +1,9 @@
 //! Assigns a named seat, and mails the person.
 
 use axum::extract::State;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::version::Feature;
 use serde::Deserialize;
 use usher_api::auth::caller::Caller;
 use usher_api::counting::LicenseKind;

@@ -3,9 +3,9 @@
 //! [resets the access](super::reset).
 
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::outcome::{Kind, Rejection};
-use licensing::people::{Person as Row, Role, UpdatePerson};
+use ledger::command::Command;
+use ledger::outcome::{Kind, Rejection};
+use ledger::people::{Person as Row, Role, UpdatePerson};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,11 +2,11 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::catalogue::UpdateCustomer;
-use licensing::command::Command;
-use licensing::id::CustomerId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
+use ledger::Ledger;
+use ledger::catalogue::UpdateCustomer;
+use ledger::command::Command;
+use ledger::id::CustomerId;
+use ledger::outcome::Kind;
 use serde::Deserialize;
 use usher_api::auth::caller::Caller;
 use usher_api::http::email_text::Email;

@@ -5,15 +5,15 @@ use std::sync::Arc;
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::command::Command;
-use licensing::id::ProviderId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::people::{
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::ProviderId;
+use ledger::outcome::Kind;
+use ledger::people::{
     CreateIdentityProvider, IdentityProvider as Row, ProviderKind, ProviderTerms, SetProvider, UpdateIdentityProvider,
 };
-use licensing::version::Feature;
-use licensing::write::Write;
+use ledger::version::Feature;
+use ledger::write::Write;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -1,7 +1,7 @@
 //! Mails an invitation's link.
 
-use licensing::id::PersonId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::PersonId;
 use usher_api::auth::caller::Caller;
 use usher_node::documents::Transaction;
 use usher_node::encrypted::Encrypted;

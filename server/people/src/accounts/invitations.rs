@@ -1,12 +1,12 @@
 //! Adds people, and creates the links with which they choose a password.
 
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::id::PersonId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::people::{CreatePerson, NewInvitation};
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::PersonId;
+use ledger::outcome::Outcome;
+use ledger::people::{CreatePerson, NewInvitation};
+use ledger::time::Span;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -1,8 +1,8 @@
 //! Shows whom a set-up or invitation link is for, before the user fills in the form.
 
 use axum::extract::State;
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
+use ledger::Ledger;
+use ledger::outcome::Rejection;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::extract::Json;

@@ -9,13 +9,13 @@ use axum::http::header::{LOCATION, SET_COOKIE, USER_AGENT};
 use axum::http::request::Parts;
 use axum::http::{HeaderValue, StatusCode};
 use axum::response::{AppendHeaders, IntoResponse, Response};
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
-use licensing::id::{LoginId, encode_base32};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Kind, Outcome};
-use licensing::people::{Login as Row, Person, SignIn};
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::command::{Command, Proposal};
+use ledger::id::{LoginId, encode_base32};
+use ledger::outcome::{Kind, Outcome};
+use ledger::people::{Login as Row, Person, SignIn};
+use ledger::time::Span;
 use pasted::name;
 use raft::ProposeError;
 use serde::{Deserialize, Serialize};
@@ -349,7 +349,7 @@ pub(crate) fn check_second_factor(
 
 /// The same error for an unknown address, a wrong password, a wrong code and a disabled person.
 fn refused() -> ApiError {
-    licensing::outcome::Rejection::SignInRefused.into()
+    ledger::outcome::Rejection::SignInRefused.into()
 }
 
 /// List your own logins.

@@ -2,8 +2,8 @@
 
 use std::net::IpAddr;
 
-use licensing::id::CustomerId;
-use licensing::time::Span;
+use ledger::id::CustomerId;
+use ledger::time::Span;
 use usher_api::auth::rate_limit::Failures;
 use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;

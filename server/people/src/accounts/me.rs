@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::command::Command;
-use licensing::id::{ApiTokenId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind as RowKind;
-use licensing::people::{Person, UpdatePerson};
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::{ApiTokenId, PersonId};
+use ledger::outcome::Kind as RowKind;
+use ledger::people::{Person, UpdatePerson};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, OwnCall, Who};

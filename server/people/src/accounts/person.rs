@@ -2,11 +2,11 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::command::Command;
-use licensing::id::{CustomerId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::people::{Person as Row, Role};
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::{CustomerId, PersonId};
+use ledger::outcome::Kind;
+use ledger::people::{Person as Row, Role};
 use pasted::name;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,11 +2,11 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::id::{CustomerId, PersonId};
-use licensing::ledger::{Change, Ledger};
-use licensing::people::Person as Row;
-use licensing::row::RowKey;
-use licensing::time::At;
+use ledger::id::{CustomerId, PersonId};
+use ledger::people::Person as Row;
+use ledger::row::RowKey;
+use ledger::time::At;
+use ledger::{Change, Ledger};
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -1,9 +1,9 @@
 //! A person as the API shows them.
 
-use licensing::id::PersonId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::people::Person as Row;
+use ledger::Ledger;
+use ledger::id::PersonId;
+use ledger::outcome::Kind;
+use ledger::people::Person as Row;
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::role::RoleName;

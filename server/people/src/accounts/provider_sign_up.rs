@@ -5,12 +5,12 @@
 //! second sign-in, and passes the answer in `return_to`.
 
 use axum::http::HeaderMap;
-use licensing::actor::Actor;
-use licensing::command::Proposal;
-use licensing::id::{CustomerId, PersonId, SubjectHash};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::people::{IdentityProvider, Person};
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::command::Proposal;
+use ledger::id::{CustomerId, PersonId, SubjectHash};
+use ledger::outcome::Outcome;
+use ledger::people::{IdentityProvider, Person};
 use raft::ProposeError;
 use usher_api::Api;
 use usher_node::documents::CommitError;

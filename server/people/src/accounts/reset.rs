@@ -6,13 +6,13 @@
 
 use std::collections::BTreeSet;
 
-use licensing::cluster::{ApiToken, Scope};
-use licensing::command::Command;
-use licensing::id::{ApiTokenId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::people::{NO_PASSWORD, Person, UpdatePerson};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::cluster::{ApiToken, Scope};
+use ledger::command::Command;
+use ledger::id::{ApiTokenId, PersonId};
+use ledger::outcome::Outcome;
+use ledger::people::{NO_PASSWORD, Person, UpdatePerson};
+use ledger::version::Feature;
 use usher_api::auth::api_token::{creator, has_ended};
 use usher_api::auth::steps::Steps;
 use usher_api::http::code::Code;

@@ -1,12 +1,12 @@
 //! One-time links: the set-up link for the first owner, and invitations to choose a password.
 
 use axum::extract::State;
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
-use licensing::id::PersonId;
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::people::AcceptInvitation;
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::command::{Command, Proposal};
+use ledger::id::PersonId;
+use ledger::outcome::{Outcome, Rejection};
+use ledger::people::AcceptInvitation;
 use raft::ProposeError;
 use serde::Deserialize;
 use usher_api::http::email_text::Email;

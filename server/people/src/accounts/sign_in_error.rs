@@ -1,6 +1,6 @@
 //! Why a sign-in with an identity provider failed, for the console's sign-in page.
 
-use licensing::outcome::Rejection;
+use ledger::outcome::Rejection;
 
 use crate::identity::providers::NotVerified;
 

@@ -1,9 +1,9 @@
 //! The limits of a team: its size, its last admin or owner, and what callers learn about addresses in other teams.
 
-use licensing::catalogue::{LicenseStatus, SeatLimit};
-use licensing::id::{CustomerId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::people::{Person, Role};
+use ledger::Ledger;
+use ledger::catalogue::{LicenseStatus, SeatLimit};
+use ledger::id::{CustomerId, PersonId};
+use ledger::people::{Person, Role};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;

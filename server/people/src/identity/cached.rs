@@ -4,7 +4,7 @@
 use std::future::Future;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::time::Span;
+use ledger::time::Span;
 use usher_node::http_client::CallFailed;
 
 /// How long a fetched value is used without fetching again.

@@ -1,6 +1,6 @@
 //! The issuers of identity providers.
 
-use licensing::people::{IdentityProvider, ProviderKind};
+use ledger::people::{IdentityProvider, ProviderKind};
 
 /// Google's issuer.
 pub(crate) const GOOGLE: &str = "https://accounts.google.com";

@@ -7,7 +7,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::Algorithm;
-use licensing::people::IdentityProvider;
+use ledger::people::IdentityProvider;
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 

@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::id::ProviderId;
-use licensing::ledger::Ledger;
-use licensing::people::{IdentityProvider, ProviderKind};
+use ledger::Ledger;
+use ledger::id::ProviderId;
+use ledger::people::{IdentityProvider, ProviderKind};
 use serde::Deserialize;
 use usher_api::Api;
 use usher_node::email;

@@ -1,11 +1,11 @@
 //! Counts how often a person's access was reset. User tokens and login codes are not stored, so a reset cannot delete
 //! them. Instead, each contains the count from when it was created, and works only while the count is unchanged.
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::people::Person;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, PersonId};
+use ledger::people::Person;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, Transaction};
 

@@ -3,8 +3,8 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use licensing::id::ProviderId;
-use licensing::time::Span;
+use ledger::id::ProviderId;
+use ledger::time::Span;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use usher_node::cipher::{Cipher, CipherNonce};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use aws_lc_rs::hmac;
-use licensing::id::PersonId;
+use ledger::id::PersonId;
 use usher_node::cipher::{Cipher, CipherNonce};
 use usher_node::keyed_hash::LookupKey;
 use zeroize::Zeroizing;

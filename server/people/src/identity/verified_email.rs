@@ -1,6 +1,6 @@
 //! Which e-mail addresses an identity provider vouches for.
 
-use licensing::people::{IdentityProvider, ProviderKind};
+use ledger::people::{IdentityProvider, ProviderKind};
 use usher_node::email;
 
 use super::issuer::is_google;

@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
-use licensing::catalogue::CreateCustomer;
-use licensing::command::Command;
-use licensing::id::SecretHash;
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::people::{CreatePerson, NewInvitation, Person, Role};
+use ledger::Ledger;
+use ledger::catalogue::CreateCustomer;
+use ledger::command::Command;
+use ledger::id::SecretHash;
+use ledger::outcome::Rejection;
+use ledger::people::{CreatePerson, NewInvitation, Person, Role};
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::keyed_hash::LookupKey;
 
@@ -101,9 +101,9 @@ impl Account {
 
 #[cfg(test)]
 mod tests {
-    use licensing::command::{Entry, Proposal};
-    use licensing::outcome::Outcome;
-    use licensing::version::ClusterVersion;
+    use ledger::command::{Entry, Proposal};
+    use ledger::outcome::Outcome;
+    use ledger::version::ClusterVersion;
 
     use super::*;
     use crate::sign_up::confirmed_email;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, PersonId};
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, Transaction};
 

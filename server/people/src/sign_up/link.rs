@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId, PersonId};
-use licensing::ledger::Ledger;
-use licensing::people::Person;
-use licensing::time::{At, Hour, Span};
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{CustomerId, DocumentId, PersonId};
+use ledger::people::Person;
+use ledger::time::{At, Hour, Span};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, Transaction};
 use usher_node::encrypted::Encrypted;

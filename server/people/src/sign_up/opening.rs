@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
-use licensing::command::Command;
-use licensing::id::{CustomerId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::people::{CreatePerson, NewInvitation, Role};
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::id::{CustomerId, SecretHash};
+use ledger::outcome::Rejection;
+use ledger::people::{CreatePerson, NewInvitation, Role};
 use usher_node::keyed_hash::LookupKey;
 
 use super::confirmed::{Confirmed, confirmed_email};

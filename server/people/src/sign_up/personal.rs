@@ -1,6 +1,6 @@
 //! The personal data in links and confirmations: e-mail addresses.
 
-use licensing::id::{DocumentId, PersonId};
+use ledger::id::{DocumentId, PersonId};
 use usher_node::documents::CommitError;
 use usher_node::outbox::Worker;
 use usher_node::personal::{self, Personal, Whose};

@@ -1,10 +1,10 @@
 //! Limits how many customers one account at an identity provider can create. Customers are never deleted, and without a
 //! limit a person could leave their team and create another customer at each sign-in.
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, SubjectHash};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, SubjectHash};
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Transaction};
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use licensing::id::{CustomerId, PersonId};
+use ledger::id::{CustomerId, PersonId};
 use usher_node::documents::{CommitError, Document, Stored, Transaction};
 use usher_node::outbox::{Worker, rows};
 

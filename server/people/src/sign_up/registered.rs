@@ -1,12 +1,12 @@
 //! Records which customers have signed up themselves. Anyone can be the admin of such a customer, so membership in its
 //! team proves nothing about an address.
 
-use licensing::command::Command;
-use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId, encode_base32};
-use licensing::ledger::Ledger;
-use licensing::people::{Person, UpdatePerson};
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::document::Collection;
+use ledger::id::{CustomerId, DocumentId, encode_base32};
+use ledger::people::{Person, UpdatePerson};
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Transaction};
 use usher_node::keyed_hash::LookupKey;

@@ -2,9 +2,9 @@
 //!
 //! Using such a link does not mark the address as confirmed, so that its owner can still leave a stranger's team.
 
-use licensing::ledger::Ledger;
-use licensing::people::Person;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::people::Person;
+use ledger::time::{At, Span};
 use usher_node::documents::Transaction;
 use usher_notices::mail::Kind;
 use usher_notices::mail::message::Message;
@@ -53,10 +53,10 @@ fn sent_at(link: &Link) -> At {
 
 #[cfg(test)]
 mod tests {
-    use licensing::catalogue::CreateCustomer;
-    use licensing::command::{Command, Entry, Proposal};
-    use licensing::id::{CustomerId, PersonId, SecretHash};
-    use licensing::people::{CreatePerson, NewInvitation, Role};
+    use ledger::catalogue::CreateCustomer;
+    use ledger::command::{Command, Entry, Proposal};
+    use ledger::id::{CustomerId, PersonId, SecretHash};
+    use ledger::people::{CreatePerson, NewInvitation, Role};
 
     use super::*;
 

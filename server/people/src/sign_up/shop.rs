@@ -1,7 +1,7 @@
 //! Strangers may sign up only while there is something to buy.
 
-use licensing::document::Collection;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::document::Collection;
 
 /// The documents in which billing keeps the plans that are for sale.
 pub const OFFERS: Collection = Collection::named("offers");

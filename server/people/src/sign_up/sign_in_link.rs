@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use licensing::document::Collection;
-use licensing::id::{CustomerId, LicenseId, PersonId, SecretHash};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::people::Person;
-use licensing::time::{At, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{CustomerId, LicenseId, PersonId, SecretHash};
+use ledger::outcome::Rejection;
+use ledger::people::Person;
+use ledger::time::{At, Span};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::command::Command;
-use licensing::document::Collection;
-use licensing::id::{CustomerId, DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::people::Person;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::command::Command;
+use ledger::document::Collection;
+use ledger::id::{CustomerId, DocumentId, LicenseId};
+use ledger::outcome::Rejection;
+use ledger::people::Person;
+use ledger::version::Feature;
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;

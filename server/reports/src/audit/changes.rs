@@ -5,12 +5,12 @@
 
 use std::sync::Arc;
 
-use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, Topic};
-use licensing::catalogue::{Entitlements, LicenseSetting, PlanSettings};
-use licensing::command::Command;
-use licensing::sharing::{Counting, UnitChange, UnitTerms};
-use licensing::time::At;
-use licensing::write::Write;
+use ledger::audit::{AuditEvent, AuditLeaf, AuditRecord, Topic};
+use ledger::catalogue::{Entitlements, LicenseSetting, PlanSettings};
+use ledger::command::Command;
+use ledger::sharing::{Counting, UnitChange, UnitTerms};
+use ledger::time::At;
+use ledger::write::Write;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use storage::checkpoint::{Order, StateFile};

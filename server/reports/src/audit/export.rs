@@ -5,11 +5,11 @@ use std::ops::Range;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::audit::{AuditEvent, AuditLeaf};
-use licensing::ledger::Ledger;
-use licensing::merkle::Frontier;
-use licensing::outcome::Outcome;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, AuditLeaf};
+use ledger::merkle::Frontier;
+use ledger::outcome::Outcome;
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use storage::checkpoint::{Gone, StateFile};
 use usher_api::Api;

@@ -1,9 +1,9 @@
 //! Meters in the audit log.
 
-use licensing::meter::{ChangeMeter, MeterChange, MeterEvent, OwnAllowance};
+use ledger::meter::{ChangeMeter, MeterChange, MeterEvent, OwnAllowance};
 use usher_api::Timestamp;
 
-pub(super) fn happened(balance: &licensing::meter::Balance, event: &MeterEvent) -> String {
+pub(super) fn happened(balance: &ledger::meter::Balance, event: &MeterEvent) -> String {
     let meter = &balance.meter;
     match event {
         MeterEvent::PeriodClosed { .. } => {

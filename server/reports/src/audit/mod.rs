@@ -13,8 +13,8 @@ use std::ops::Range;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, AuditLeaf, AuditRecord};
 use serde::{Deserialize, Deserializer, Serialize};
 use storage::checkpoint::{Gone, StateFile};
 use usher_api::Api;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use licensing::id::{ActivationNo, CustomerId, LicenseId, PlanId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::{ActivationNo, CustomerId, LicenseId, PlanId};
 use serde_json::{Value, json};
 use usher_api::Api;
 

@@ -5,15 +5,15 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafError, LeafV1, Topic};
-use licensing::catalogue::OldKey;
-use licensing::command::{About, Command};
-use licensing::history::SetRetention;
-use licensing::id::{ActivationNo, LicenseId};
-use licensing::meter::MeterEvent;
-use licensing::outcome::Rejection;
-use licensing::people::{AllowUserToken, UserTokenStep};
-use licensing::sharing::Counts;
+use ledger::audit::{AuditEvent, AuditLeaf, AuditRecord, LeafError, LeafV1, Topic};
+use ledger::catalogue::OldKey;
+use ledger::command::{About, Command};
+use ledger::history::SetRetention;
+use ledger::id::{ActivationNo, LicenseId};
+use ledger::meter::MeterEvent;
+use ledger::outcome::Rejection;
+use ledger::people::{AllowUserToken, UserTokenStep};
+use ledger::sharing::Counts;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::actor_text;
 use usher_api::http::time::Timestamp;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::sharing::{Counting, Counts, Departure, PutRules, Requester, Unit, UnitChange, listed};
-use licensing::time::Span;
+use ledger::sharing::{Counting, Counts, Departure, PutRules, Requester, Unit, UnitChange, listed};
+use ledger::time::Span;
 use serde::Serialize;
 use usher_api::http::time::Timestamp;
 use utoipa::ToSchema;

@@ -1,7 +1,7 @@
 //! The lines of an export. Each line has one canonical form, so a verifier can serialise it again and compare the
 //! bytes.
 
-use licensing::audit::{AuditRecord, LeafError};
+use ledger::audit::{AuditRecord, LeafError};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use trust::{AuditHash, AuditPage};

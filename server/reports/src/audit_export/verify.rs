@@ -4,8 +4,8 @@ use std::io::{self, BufRead, Read};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use licensing::audit::{AuditRecord, LeafError};
-use licensing::merkle::{Frontier, TreeHash};
+use ledger::audit::{AuditRecord, LeafError};
+use ledger::merkle::{Frontier, TreeHash};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sha2::{Digest, Sha256};

@@ -1,9 +1,9 @@
 //! Counts the activations of a license on each day in UTC, from the audit log.
 
-use licensing::audit::{AuditEvent, AuditLeaf, Topic};
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, AuditLeaf, Topic};
+use ledger::id::LicenseId;
+use ledger::time::At;
 use storage::checkpoint::Order;
 use trust::ActivationDay;
 use usher_analytics::DAY_MS;

@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use licensing::id::{LicenseId, Seq};
-use licensing::time::At;
+use ledger::id::{LicenseId, Seq};
+use ledger::time::At;
 use usher_analytics::history::History;
 
 /// The maximum number of records that a call keeps in memory.

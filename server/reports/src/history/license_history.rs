@@ -6,12 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use licensing::audit::{AuditEvent, LeafV1, Topic};
-use licensing::catalogue::LicenseStatus;
-use licensing::id::{LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Kind;
-use licensing::time::{At, Hour, Span};
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, LeafV1, Topic};
+use ledger::catalogue::LicenseStatus;
+use ledger::id::{LicenseId, PlanId};
+use ledger::outcome::Kind;
+use ledger::time::{At, Hour, Span};
 use storage::checkpoint::StateFile;
 use usher_analytics::history::{Event, Held, History, Limits, Period, What};
 use usher_analytics::peaks::peaks;

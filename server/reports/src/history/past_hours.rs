@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use licensing::history::{Refusal, UsageHour};
-use licensing::id::{LicenseId, ProductId};
-use licensing::ledger::Ledger;
-use licensing::time::Hour;
+use ledger::Ledger;
+use ledger::history::{Refusal, UsageHour};
+use ledger::id::{LicenseId, ProductId};
+use ledger::time::Hour;
 use tokio::sync::watch;
 
 use crate::state::ReportsApi;

@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use licensing::audit::{AuditEvent, LeafV1, Topic};
-use licensing::id::{LicenseId, SessionNo};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, LeafV1, Topic};
+use ledger::id::{LicenseId, SessionNo};
 use storage::checkpoint::StateFile;
 use usher_analytics::history::{Event, Held, History, Period, granted_before, open_before};
 use usher_api::http::problem::ApiError;
@@ -154,11 +154,11 @@ pub(crate) async fn scan_changes(
 mod tests {
     use std::sync::Arc;
 
-    use licensing::catalogue::{CreateCustomer, CreateLicense, CreatePlan, CreateProduct};
-    use licensing::command::{Command, Entry, Proposal};
-    use licensing::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, SecretHash, SessionHash};
-    use licensing::seat::Acquire;
-    use licensing::time::At;
+    use ledger::catalogue::{CreateCustomer, CreateLicense, CreatePlan, CreateProduct};
+    use ledger::command::{Command, Entry, Proposal};
+    use ledger::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, SecretHash, SessionHash};
+    use ledger::seat::Acquire;
+    use ledger::time::At;
     use storage::MemoryDisk;
     use storage::checkpoint::Checkpoint;
     use usher_licenses::catalogue::plan_fields::PlanFields;
@@ -187,7 +187,7 @@ mod tests {
                 product,
                 code: "pro".into(),
                 name: "Pro".into(),
-                terms: PlanFields::default().new_terms(&licensing::catalogue::PlanSettings::default()),
+                terms: PlanFields::default().new_terms(&ledger::catalogue::PlanSettings::default()),
             }),
             Command::CreateCustomer(CreateCustomer {
                 id: customer,

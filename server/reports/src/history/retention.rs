@@ -1,9 +1,9 @@
 //! The retention of history.
 
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::history::{RETENTION_DAYS_MAX, SESSION_DAYS_MIN, SetRetention, USAGE_DAYS_MIN};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::history::{RETENTION_DAYS_MAX, SESSION_DAYS_MIN, SetRetention, USAGE_DAYS_MIN};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

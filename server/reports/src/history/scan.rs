@@ -5,8 +5,8 @@
 
 use std::ops::Range;
 
-use licensing::audit::{AuditLeaf, AuditRecord, LeafV1, Topic};
-use licensing::id::{Seq, SessionNo};
+use ledger::audit::{AuditLeaf, AuditRecord, LeafV1, Topic};
+use ledger::id::{Seq, SessionNo};
 use storage::checkpoint::{Order, StateFile};
 use usher_api::http::problem::ApiError;
 

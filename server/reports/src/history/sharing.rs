@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use licensing::audit::{AuditEvent, LeafV1, Topic};
-use licensing::command::Command;
-use licensing::id::{LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::seat::held_for;
-use licensing::sharing::Counter;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, LeafV1, Topic};
+use ledger::command::Command;
+use ledger::id::{LicenseId, PlanId};
+use ledger::seat::held_for;
+use ledger::sharing::Counter;
+use ledger::time::{At, Span};
 use storage::checkpoint::StateFile;
 use usher_analytics::history::{History, Period};
 use usher_analytics::shared::Sharing;

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::history::Refusal;
-use licensing::id::{LicenseId, ProductId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Hour};
+use ledger::Ledger;
+use ledger::history::Refusal;
+use ledger::id::{LicenseId, ProductId};
+use ledger::time::{At, Hour};
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use licensing::audit::{AuditEvent, LeafV1, Topic};
-use licensing::id::{LicenseId, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, LeafV1, Topic};
+use ledger::id::{LicenseId, SessionNo};
+use ledger::time::At;
 use storage::checkpoint::{Order, StateFile};
 use usher_analytics::history::{Held, Period};
 use usher_api::Api;

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::history::UsageHour as Row;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Hour, Span};
+use ledger::Ledger;
+use ledger::history::UsageHour as Row;
+use ledger::id::LicenseId;
+use ledger::time::{At, Hour, Span};
 use serde::{Deserialize, Serialize};
 use usher_analytics::history::Period;
 use usher_analytics::peaks::peaks;

@@ -1,6 +1,6 @@
 //! What to do after a refusal: for the refused user, and for the vendor's staff.
 
-use licensing::catalogue::HolderPolicy;
+use ledger::catalogue::HolderPolicy;
 use usher_licenses::catalogue::license_status::Status;
 
 use super::cause::Cause;

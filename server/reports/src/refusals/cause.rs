@@ -1,11 +1,11 @@
 //! Why an acquire was refused, worded for the kind of license. The lists, the page for users and the portal's help
 //! share this wording.
 
-use licensing::history::Refusal as Reason;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::sharing::Counter;
+use ledger::Ledger;
+use ledger::history::Refusal as Reason;
+use ledger::id::LicenseId;
+use ledger::outcome::Rejection;
+use ledger::sharing::Counter;
 use usher_api::counting::LicenseKind;
 use usher_api::http::code::Code;
 

@@ -4,10 +4,10 @@
 //! one becomes free. It does not show who holds the seats, because anyone with a license key can get such a link.
 
 use axum::extract::State;
-use licensing::audit::Topic;
-use licensing::history::Refusal as Reason;
-use licensing::ledger::Ledger;
-use licensing::time::Span;
+use ledger::Ledger;
+use ledger::audit::Topic;
+use ledger::history::Refusal as Reason;
+use ledger::time::Span;
 use serde::{Deserialize, Serialize};
 use storage::checkpoint::{Order, StateFile};
 use usher_api::Api;
@@ -212,6 +212,6 @@ async fn find(file: &StateFile, facts: &LinkFacts) -> Result<Option<Refused>, Ap
         .map_err(ApiError::internal)?;
     let topics = [Topic::RefusalsOf(facts.license)];
     let earlier = walk::read(file, &topics, 0..behind, Order::NewestFirst).await?;
-    let remembered = |refused: &Refused| facts.at.since(refused.at).ms() <= 2 * licensing::time::REMEMBERED_FOR.ms();
+    let remembered = |refused: &Refused| facts.at.since(refused.at).ms() <= 2 * ledger::time::REMEMBERED_FOR.ms();
     Ok(earlier.into_iter().take_while(remembered).find(is_it))
 }

@@ -2,9 +2,9 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::audit::Topic;
-use licensing::history::Refusal as Reason;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::audit::Topic;
+use ledger::history::Refusal as Reason;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -17,12 +17,12 @@ use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
 
-use licensing::audit::{AuditEvent, AuditLeaf, AuditRecord};
-use licensing::history::Refusal as Reason;
-use licensing::id::{HolderKey, LicenseId, decode_base32, encode_base32};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, AuditLeaf, AuditRecord};
+use ledger::history::Refusal as Reason;
+use ledger::id::{HolderKey, LicenseId, decode_base32, encode_base32};
+use ledger::outcome::Rejection;
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::access::Vendor::Auditor;
@@ -328,7 +328,7 @@ fn now(ledger: &Ledger, license: LicenseId, cause: Cause<'_>, unit: Option<(Unit
 
 /// The host name of a holder, if one of its live sessions reports it.
 fn host(ledger: &Ledger, license: LicenseId, holder: HolderKey) -> Option<String> {
-    let none = licensing::id::SessionNo::default();
+    let none = ledger::id::SessionNo::default();
     let own = ledger
         .sessions_of(license, Some((holder, none)))
         .take_while(|session| session.holder == holder);

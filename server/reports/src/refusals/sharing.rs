@@ -1,8 +1,8 @@
 //! Refusals that concern units, rules and the queue: what was lacking.
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::outcome::Rejection;
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use licensing::audit::Topic;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::audit::Topic;
+use ledger::time::At;
 use serde::Serialize;
 use storage::checkpoint::Order;
 use usher_api::Api;

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use axum::extract::State;
-use licensing::audit::{AuditEvent, LeafV1};
-use licensing::id::{HolderKey, LicenseId, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::outcome::Rejection;
-use licensing::sharing::{Counter, Counting};
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, LeafV1};
+use ledger::id::{HolderKey, LicenseId, SessionNo};
+use ledger::outcome::Rejection;
+use ledger::sharing::{Counter, Counting};
+use ledger::time::At;
 use pasted::name;
 use serde::Serialize;
 use storage::checkpoint::StateFile;

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use licensing::audit::Topic;
-use licensing::history::Refusal as Reason;
-use licensing::time::At;
+use ledger::audit::Topic;
+use ledger::history::Refusal as Reason;
+use ledger::time::At;
 use storage::checkpoint::{Order, StateFile};
 use usher_analytics::retries::{RETRY_WITHIN, is_retry};
 use usher_api::http::page::contains;
@@ -247,9 +247,9 @@ pub(super) async fn read(
 
 #[cfg(test)]
 mod tests {
-    use licensing::id::{HolderKey, LicenseId};
-    use licensing::outcome::Rejection;
-    use licensing::time::Span;
+    use ledger::id::{HolderKey, LicenseId};
+    use ledger::outcome::Rejection;
+    use ledger::time::Span;
     use proptest::prelude::*;
 
     use super::*;

@@ -1,10 +1,10 @@
 //! The marker document that says a license is granted to a site. The ledger checks only whether the document exists.
 
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::document::Collection;
-use licensing::id::{DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::site::AT_SITE;
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::document::Collection;
+use ledger::id::{DocumentId, LicenseId};
+use ledger::site::AT_SITE;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored};
 

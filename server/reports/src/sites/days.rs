@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, LicenseId};
+use ledger::time::At;
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 use trust::UsedDays;

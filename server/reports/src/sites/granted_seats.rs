@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::audit::{AuditEvent, LeafV1, Topic};
-use licensing::command::Command;
-use licensing::id::{LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::audit::{AuditEvent, LeafV1, Topic};
+use ledger::command::Command;
+use ledger::id::{LicenseId, PlanId};
+use ledger::time::At;
 use trust::{GrantedAddition, GrantedLicense};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;

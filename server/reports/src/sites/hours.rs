@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use licensing::document::{Collection, DocumentKey};
-use licensing::id::{DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Hour, Span};
+use ledger::Ledger;
+use ledger::document::{Collection, DocumentKey};
+use ledger::id::{DocumentId, LicenseId};
+use ledger::time::{At, Hour, Span};
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 use trust::UsedHour;
@@ -183,7 +183,7 @@ pub fn start_of(used: &UsedHour) -> At {
 
 #[cfg(test)]
 mod tests {
-    use licensing::id::{HolderKey, SessionNo};
+    use ledger::id::{HolderKey, SessionNo};
     use usher_analytics::history::Period;
     use usher_analytics::peaks::peaks;
 

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use licensing::document::Collection;
-use licensing::id::{DocumentId, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::document::Collection;
+use ledger::id::{DocumentId, LicenseId};
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use trust::UsedHour;
 use usher_analytics::history::{History, Period, What};

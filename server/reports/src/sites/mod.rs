@@ -11,10 +11,10 @@ pub(crate) mod known;
 pub(crate) mod purchases;
 pub mod report;
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Hour, Span};
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::time::{At, Hour, Span};
+use ledger::version::Feature;
 use trust::{LicenseUsage, UsedHour};
 use usher_analytics::history::Period;
 use usher_api::Api;

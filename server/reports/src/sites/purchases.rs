@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::catalogue::License;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::id::LicenseId;
+use ledger::time::{At, Span};
 use usher_analytics::DAY_MS;
 use usher_analytics::history::{Event, History, Period, What};
 use usher_analytics::shared::amounts::Amounts;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::id::LicenseId;
-use licensing::time::At;
+use ledger::id::LicenseId;
+use ledger::time::At;
 use trust::{ActivationDay, UnitDay, UsedDays, UsedHour};
 use usher_analytics::DAY_MS;
 use usher_analytics::history::History;

@@ -1,8 +1,8 @@
 //! The activations of a license, day by day.
 
 use axum::extract::State;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::time::{At, Span};
 use serde::Serialize;
 use usher_analytics::DAY_MS;
 use usher_api::auth::caller::Caller;

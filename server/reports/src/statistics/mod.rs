@@ -10,9 +10,9 @@ mod report;
 mod shared;
 
 use axum::extract::State;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Hour, Span};
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::time::{At, Hour, Span};
 use usher_analytics::duration::durations;
 use usher_analytics::forecast::{days, forecast};
 use usher_analytics::heat::heat;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use licensing::sharing::Counter;
-use licensing::time::Span;
+use ledger::sharing::Counter;
+use ledger::time::Span;
 use usher_analytics::history::History;
 use usher_analytics::shared::Sharing;
 use usher_analytics::shared::what_if::{Requests, Shortages};

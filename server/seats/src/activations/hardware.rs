@@ -1,10 +1,10 @@
 //! The hashes of a machine's hardware parts, as its client reports them. A machine sends the same hashes to every
 //! vendor, so they are never stored or logged.
 
-use licensing::activation::{ForPermit, Hardware, Part};
-use licensing::id::{ActivationNo, LicenseId};
-use licensing::ledger::Ledger;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::activation::{ForPermit, Hardware, Part};
+use ledger::id::{ActivationNo, LicenseId};
+use ledger::version::Feature;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 

@@ -2,10 +2,10 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::activation::{Activation as Row, Mover};
-use licensing::id::ActivationNo;
-use licensing::ledger::Ledger;
-use licensing::time::{At, Span};
+use ledger::Ledger;
+use ledger::activation::{Activation as Row, Mover};
+use ledger::id::ActivationNo;
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

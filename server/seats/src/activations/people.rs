@@ -3,12 +3,12 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::activation::{EndActivation, Part};
-use licensing::command::Command;
-use licensing::id::{ActivationNo, LicenseId, SessionHash};
-use licensing::ledger::Ledger;
-use licensing::outcome::{Kind, Outcome};
-use licensing::seat::{Acquire, Acquirer, Detail};
+use ledger::Ledger;
+use ledger::activation::{EndActivation, Part};
+use ledger::command::Command;
+use ledger::id::{ActivationNo, LicenseId, SessionHash};
+use ledger::outcome::{Kind, Outcome};
+use ledger::seat::{Acquire, Acquirer, Detail};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::activation::{Permit as Permitted, Presented};
-use licensing::id::{ActivationNo, LicenseId, Seq};
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::activation::{Permit as Permitted, Presented};
+use ledger::id::{ActivationNo, LicenseId, Seq};
+use ledger::time::At;
+use ledger::version::Feature;
 use serde::Serialize;
 use trust::{PermitClaims, Seconds, UnixSeconds, bound_hardware, read_permit_unverified};
 use usher_api::Api;

@@ -2,9 +2,9 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::activation::Activation;
-use licensing::id::{ActivationNo, LicenseId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::activation::Activation;
+use ledger::id::{ActivationNo, LicenseId};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

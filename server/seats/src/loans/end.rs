@@ -2,12 +2,12 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
-use licensing::id::{SessionHash, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::seat::SessionState;
+use ledger::Ledger;
+use ledger::actor::Actor;
+use ledger::command::{Command, Proposal};
+use ledger::id::{SessionHash, SessionNo};
+use ledger::outcome::Outcome;
+use ledger::seat::SessionState;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,8 +2,8 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::id::SessionNo;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::SessionNo;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::{Caller, actor_text};

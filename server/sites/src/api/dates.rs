@@ -1,7 +1,7 @@
 //! The dates of requests and grants, compared with this cluster's clocks.
 
-use licensing::command::{Command, Proposal};
-use licensing::time::{At, Span};
+use ledger::command::{Command, Proposal};
+use ledger::time::{At, Span};
 use raft::ClusterStatus;
 use trust::UnixSeconds;
 use usher_api::http::code::Code;
@@ -29,10 +29,7 @@ pub(super) async fn check_before_request(api: &Api) -> Result<(), ApiError> {
 /// blames the vendor's clock instead of the site.
 pub(super) async fn verified_request(api: &Api, file: &str) -> Result<Request, ApiError> {
     let (_, claims) = trust::verify_request(&crate::file_text(file)).map_err(invalid)?;
-    let (at, dated) = (
-        api.cluster().ledger(licensing::ledger::Ledger::at),
-        point(claims.state.at),
-    );
+    let (at, dated) = (api.cluster().ledger(ledger::Ledger::at), point(claims.state.at));
     let is_long = |span: Span| span.ms() > AHEAD_MAX.get() * 1_000;
     if is_long(at.since(dated).max(dated.since(at))) {
         let status = api.cluster().status_by_leader().await;
@@ -65,7 +62,7 @@ pub(super) fn too_new(issued_at: UnixSeconds, status: &ClusterStatus) -> ApiErro
 
 /// Steps the cluster clock to the time that a verified grant has proved.
 pub(super) async fn step_to(api: &Api, to: At) -> Result<(), ApiError> {
-    let from = api.cluster().ledger(licensing::ledger::Ledger::at);
+    let from = api.cluster().ledger(ledger::Ledger::at);
     if is_dated_after(to, from) {
         let step = Proposal::by_system(Command::StepClock { from, to });
         api.cluster().propose(step).await?;

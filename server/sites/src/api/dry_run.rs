@@ -3,13 +3,13 @@
 
 use std::fmt::Write as _;
 
-use licensing::catalogue::License;
-use licensing::command::{Command, Entry, Proposal};
-use licensing::id::{LicenseId, SessionNo};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::sharing::listed;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::catalogue::License;
+use ledger::command::{Command, Entry, Proposal};
+use ledger::id::{LicenseId, SessionNo};
+use ledger::outcome::Outcome;
+use ledger::sharing::listed;
+use ledger::time::At;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;

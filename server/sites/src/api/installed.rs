@@ -2,11 +2,11 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::command::Command;
-use licensing::ledger::Ledger;
-use licensing::site::PutGrant;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::command::Command;
+use ledger::site::PutGrant;
+use ledger::time::At;
+use ledger::version::Feature;
 use serde::Serialize;
 use trust::{GrantClaims, SiteFileError, VerifyError};
 use usher_api::Api;

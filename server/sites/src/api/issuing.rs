@@ -2,12 +2,12 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::catalogue::LicenseStatus;
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::sharing::Tenure;
-use licensing::time::At;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::LicenseId;
+use ledger::sharing::Tenure;
+use ledger::time::At;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -3,7 +3,7 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
 use serde::{Deserialize, Serialize};
 use trust::GrantClaims;
 use usher_api::Api;

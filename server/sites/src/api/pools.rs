@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::State;
-use licensing::catalogue::{CreateCustomer, CreateLicense, Entitlements, LicenseStatus};
-use licensing::command::Command;
-use licensing::id::{CustomerId, LicenseId, PlanId};
-use licensing::ledger::Ledger;
-use licensing::outcome::Outcome;
-use licensing::sharing::{ChangeUnits, Counter, Counts, UnitChange};
+use ledger::Ledger;
+use ledger::catalogue::{CreateCustomer, CreateLicense, Entitlements, LicenseStatus};
+use ledger::command::Command;
+use ledger::id::{CustomerId, LicenseId, PlanId};
+use ledger::outcome::Outcome;
+use ledger::sharing::{ChangeUnits, Counter, Counts, UnitChange};
 use pasted::LicenseKey;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;

@@ -3,12 +3,12 @@
 //! current end and amounts.
 
 use anyhow::{Result, anyhow, ensure};
-use licensing::catalogue::TokenLimits;
-use licensing::id::LicenseId;
-use licensing::sharing::{UnitLimits, UnitTerms};
-use licensing::site::{GrantedAddition, GrantedLicense};
-use licensing::time::At;
-use licensing::version::{ClusterVersion, Feature};
+use ledger::catalogue::TokenLimits;
+use ledger::id::LicenseId;
+use ledger::sharing::{UnitLimits, UnitTerms};
+use ledger::site::{GrantedAddition, GrantedLicense};
+use ledger::time::At;
+use ledger::version::{ClusterVersion, Feature};
 use trust::{GRANT_BYTES_MAX, GrantClaims, GrantedLicense as Claims};
 use usher_node::signer::seconds;
 

@@ -2,24 +2,24 @@
 
 use std::sync::Arc;
 
-use licensing::activation::ActivationTerms;
-use licensing::catalogue::{
+use ledger::Ledger;
+use ledger::activation::ActivationTerms;
+use ledger::catalogue::{
     CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Entitlement, Entitlements, ExtraSeats, HolderPolicy,
     OfflineMode, PlanSettings, PlanTerms, PutPlan,
 };
-use licensing::command::{Command, Entry, Proposal};
-use licensing::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, SecretHash, SessionHash, SessionNo};
-use licensing::invariants::check_ledger;
-use licensing::ledger::Ledger;
-use licensing::outcome::{Outcome, Rejection};
-use licensing::people::User;
-use licensing::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, SystemUser};
-use licensing::sharing::{
+use ledger::command::{Command, Entry, Proposal};
+use ledger::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, SecretHash, SessionHash, SessionNo};
+use ledger::invariants::check_ledger;
+use ledger::outcome::{Outcome, Rejection};
+use ledger::people::User;
+use ledger::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, SystemUser};
+use ledger::sharing::{
     ChangeUnits, CountedFeature, Counter, Counting, Effect, Facts, Rule, Rules, Subject, Unit, UnitChange,
 };
-use licensing::site::PutGrant;
-use licensing::time::Span;
-use licensing::write::Write;
+use ledger::site::PutGrant;
+use ledger::time::Span;
+use ledger::write::Write;
 use proptest::prelude::*;
 use trust::{AuditHash, SigningKey, SiteState};
 

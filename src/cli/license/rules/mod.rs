@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context, anyhow};
 use clap::{Args, Subcommand, ValueEnum};
-use licensing::sharing::REMOVED_USERS;
+use ledger::sharing::REMOVED_USERS;
 use serde_json::{Value, json};
 
 use self::preview::{consequence, preview};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use licensing::command::Entry;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::command::Entry;
 use storage::checkpoint::Checkpoint;
 use storage::disk::Disk;
 use storage::faulty::{FaultyDisk, PowerLoss};

@@ -10,7 +10,7 @@ pub(crate) mod life;
 mod lost_sync;
 pub(crate) mod script;
 
-use licensing::version::ClusterVersion;
+use ledger::version::ClusterVersion;
 use storage::disk::Disk;
 use storage::faulty::{FaultyDisk, PowerLoss};
 use storage::log::LogState;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use licensing::digest::Digest;
+use ledger::digest::Digest;
 use storage::checkpoint::{Checkpoint, StateFile};
 use storage::faulty::FaultyDisk;
 use storage::snapshot::Snapshots;
@@ -110,7 +110,7 @@ impl Author {
     /// Writes the first two entries: Raft's own entry at index 0, and the entry that creates the cluster.
     fn begin(&mut self) {
         let blank = Vec::new();
-        let digest = licensing::ledger::Ledger::new().digest();
+        let digest = ledger::Ledger::new().digest();
         self.script.entries.push((blank.clone(), digest));
         self.push(Op::Log(Step::Vote(b"the first vote".to_vec())));
         self.push(Op::Log(Step::Append(vec![(0, blank)])));

@@ -1,7 +1,7 @@
 //! Says where usher compares names and addresses differently than FlexNet or RLM, and reads the keywords that set how
 //! FlexNet compares them.
 
-use licensing::sharing::Subject;
+use ledger::sharing::Subject;
 
 use super::lines::{Line, LineResult};
 use super::subjects::Kind;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::sharing::Counter;
+use ledger::sharing::Counter;
 
 use super::Target;
 use super::lines::Line;

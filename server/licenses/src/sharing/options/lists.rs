@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::loan::DAYS_MAX;
-use licensing::sharing::{Counter, Effect, Per, Rule, Subject};
+use ledger::loan::DAYS_MAX;
+use ledger::sharing::{Counter, Effect, Per, Rule, Subject};
 
 use super::subjects::sorted;
 

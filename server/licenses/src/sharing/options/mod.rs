@@ -12,7 +12,7 @@ mod subjects;
 #[cfg(test)]
 mod tests;
 
-use licensing::sharing::Rules;
+use ledger::sharing::Rules;
 
 pub use lines::{LineNote, LineResult};
 pub use reader::Target;

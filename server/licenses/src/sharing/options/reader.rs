@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use licensing::loan::DAYS_MAX;
-use licensing::sharing::{COUNT_MAX, Counter, GROUPS_MAX, Per, RULES_MAX, Rules, SUBJECTS_MAX, Subject, UnitTerms};
+use ledger::loan::DAYS_MAX;
+use ledger::sharing::{COUNT_MAX, Counter, GROUPS_MAX, Per, RULES_MAX, Rules, SUBJECTS_MAX, Subject, UnitTerms};
 
 use super::Translation;
 use super::differences::{Matching, is_repeated, setting};

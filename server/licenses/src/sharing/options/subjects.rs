@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use licensing::sharing::{Group, Network, Subject};
+use ledger::sharing::{Group, Network, Subject};
 
 use crate::sharing::rules_body::{in_both_forms, network, value};
 use crate::sharing::warnings::is_address;

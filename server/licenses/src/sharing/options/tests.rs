@@ -1,4 +1,4 @@
-use licensing::sharing::{CountedFeature, Counter, Counting, Rule, Subject, Unit, UnitTerms};
+use ledger::sharing::{CountedFeature, Counter, Counting, Rule, Subject, Unit, UnitTerms};
 
 use super::{LineResult, Target, translate};
 

@@ -7,7 +7,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use licensing::ledger::{Ledger, RESULT_BYTES};
+use ledger::{Ledger, RESULT_BYTES};
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 

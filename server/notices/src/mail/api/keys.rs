@@ -3,12 +3,12 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::catalogue::{License, LicenseStatus};
-use licensing::document::Collection;
-use licensing::id::{DocumentId, encode_base32};
-use licensing::ledger::Ledger;
-use licensing::time::Span;
-use licensing::version::Feature;
+use ledger::Ledger;
+use ledger::catalogue::{License, LicenseStatus};
+use ledger::document::Collection;
+use ledger::id::{DocumentId, encode_base32};
+use ledger::time::Span;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

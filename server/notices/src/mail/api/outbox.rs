@@ -2,8 +2,8 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::id::{CustomerId, DocumentId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::{CustomerId, DocumentId};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;

@@ -2,8 +2,8 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use licensing::id::DocumentId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::DocumentId;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use usher_api::Api;

@@ -3,8 +3,8 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::id::CustomerId;
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::CustomerId;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::OwnCall;

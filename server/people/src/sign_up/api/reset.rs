@@ -3,9 +3,9 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
-use licensing::actor::Actor;
-use licensing::command::{Command, Proposal};
-use licensing::outcome::{Outcome, Rejection};
+use ledger::actor::Actor;
+use ledger::command::{Command, Proposal};
+use ledger::outcome::{Outcome, Rejection};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;

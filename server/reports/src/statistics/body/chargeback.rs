@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use licensing::sharing::Counter;
+use ledger::sharing::Counter;
 use serde::{Deserialize, Serialize};
 use usher_analytics::shared::chargeback::{Account, By};
 use utoipa::ToSchema;

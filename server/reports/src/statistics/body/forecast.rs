@@ -1,6 +1,6 @@
 //! The forecast of when all seats will be in use.
 
-use licensing::time::At;
+use ledger::time::At;
 use serde::Serialize;
 use usher_analytics::DAY_MS;
 use usher_analytics::forecast::{DAYS_MIN, Days, Forecast};

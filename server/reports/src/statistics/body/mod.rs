@@ -11,9 +11,9 @@ mod versions;
 mod waiting;
 mod what_if;
 
-use licensing::id::LicenseId;
-use licensing::ledger::Ledger;
-use licensing::time::At;
+use ledger::Ledger;
+use ledger::id::LicenseId;
+use ledger::time::At;
 use serde::Serialize;
 use usher_analytics::DAY_MS;
 use usher_analytics::history::History;

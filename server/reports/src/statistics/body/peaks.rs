@@ -1,6 +1,6 @@
 //! The exact peak of each hour.
 
-use licensing::time::At;
+use ledger::time::At;
 use serde::Serialize;
 use usher_analytics::HOUR_MS;
 use usher_analytics::peaks::Peak;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use licensing::id::{HolderKey, LicenseId};
-use licensing::ledger::Ledger;
+use ledger::Ledger;
+use ledger::id::{HolderKey, LicenseId};
 use serde::Serialize;
 use usher_api::Api;
 use usher_api::http::id;

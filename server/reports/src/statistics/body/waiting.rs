@@ -1,6 +1,6 @@
 //! Waiting times.
 
-use licensing::time::Span;
+use ledger::time::Span;
 use serde::Serialize;
 use usher_analytics::shared::waiting::Waits;
 use utoipa::ToSchema;

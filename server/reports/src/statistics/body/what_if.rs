@@ -1,6 +1,6 @@
 //! The effect of more seats.
 
-use licensing::sharing::Counter;
+use ledger::sharing::Counter;
 use serde::Serialize;
 use usher_analytics::shared::what_if::Requests;
 use utoipa::ToSchema;
