@@ -63,7 +63,7 @@ Examples:
         name: Option<String>,
 
         #[command(flatten)]
-        terms: Terms,
+        terms: TermFlags,
 
         #[command(flatten)]
         units: UnitFlags,
@@ -131,7 +131,7 @@ Examples:
         consent: Consent,
 
         #[command(flatten)]
-        terms: Terms,
+        terms: TermFlags,
 
         #[command(flatten)]
         edits: EntitlementEdits,
@@ -154,7 +154,7 @@ Examples:
 
 /// The terms of a plan. Terms that are not given get their default, or stay unchanged.
 #[derive(Debug, Args)]
-struct Terms {
+struct TermFlags {
     #[command(flatten)]
     fields: PlanFlags,
 
@@ -171,7 +171,7 @@ struct Terms {
     no_entitlements: bool,
 }
 
-impl Terms {
+impl TermFlags {
     fn write(self, body: &mut Value) -> Answered {
         self.fields.write(body);
         set(body, "borrow_days", self.borrow_days);

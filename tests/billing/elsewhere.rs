@@ -7,7 +7,7 @@ use ledger::time::{At, Span};
 use ledger::version::ClusterVersion;
 use usher_bench::splitmix::Chance;
 use usher_billing::days;
-use usher_billing::elsewhere::sale::{Sold, Statement, Terms};
+use usher_billing::elsewhere::sale::{Sold, StatedTerms, Statement};
 use usher_node::documents;
 use usher_notices::mail::Kind;
 use usher_notices::mail::message::Message;
@@ -24,7 +24,7 @@ fn statement(chance: &mut Chance, nth: u64, now: At) -> Statement {
         email: ADDRESSES[chance.below(2)].into(),
         name: None,
         key: None,
-        terms: Terms {
+        terms: StatedTerms {
             plan: PLANS[chance.below(2)].1,
             seats: [None, Some(1), Some(7)][chance.below(3)],
             expires_at,
@@ -108,7 +108,7 @@ fn check(vendor: &Vendor, newest: &Statement, is_suspended: bool, seed: u64) {
         return assert!(has_ended, "seed {seed}: NewestWins: the sale has ended");
     };
     let license = license.unwrap();
-    let terms = Terms {
+    let terms = StatedTerms {
         plan: license.plan,
         seats: license.seats,
         expires_at: license.expires_at,
@@ -144,7 +144,7 @@ fn seats_and_time_that_were_added_here_stay_on_top_of_what_the_shop_states() {
     let start = vendor.now;
     let state = |vendor: &mut Vendor, seats, length| {
         vendor.wait(Span::from_secs(1));
-        let terms = Terms {
+        let terms = StatedTerms {
             plan: PLANS[0].1,
             seats: Some(seats),
             expires_at: Some(start.after(days(length))),

@@ -1,10 +1,10 @@
 //! Histories for the tests of the checkers.
 
-use super::terms::Terms;
+use super::terms::Guarantees;
 use crate::history::{Asked, Call, History, Told, Us};
 
 /// One seat, and sessions that last for a millisecond.
-pub(super) const TERMS: Terms = Terms { seats: 1, ttl: 1_000 };
+pub(super) const TERMS: Guarantees = Guarantees { seats: 1, ttl: 1_000 };
 
 pub(super) fn acquired(begun: Us, answered: Us, holder: &str, seq: u64) -> Call {
     Call {

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::standing::Standing;
-use super::terms::Terms;
+use super::terms::Guarantees;
 use crate::history::{Asked, Call, History, Told, Us};
 
 /// HonestDenial: `SEAT_LIMIT_REACHED` is allowed only if, at some moment of the call, other holders may have held that
 /// many seats. A session may hold a seat from the first request for it until an answer reported its end, or until its
 /// ttl of session time has passed since the last renewal. An acquire with an unknown outcome may hold one for as long.
-pub fn honest_denial(history: &History, terms: &Terms) -> Vec<String> {
+pub fn honest_denial(history: &History, terms: &Guarantees) -> Vec<String> {
     let spans = possible_holds(history, terms);
     let first_tries = history.first_tries();
     let mut broken = Vec::new();
@@ -48,7 +48,7 @@ struct Hold<'a> {
 }
 
 /// The periods in which each request's session may have held a seat. All attempts of a request are one session.
-fn possible_holds<'a>(history: &'a History, terms: &Terms) -> Vec<Hold<'a>> {
+fn possible_holds<'a>(history: &'a History, terms: &Guarantees) -> Vec<Hold<'a>> {
     let lives = history.sessions();
     let touches = last_touches(history);
     let standing = Standing::of(history);

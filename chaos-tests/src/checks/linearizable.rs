@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use super::standing::Standing;
-use super::terms::Terms;
+use super::terms::Guarantees;
 use crate::history::{Asked, History, Told, Us};
 
 /// Only the first `CALLS_MAX` calls of a history are checked.
@@ -61,12 +61,12 @@ struct State {
 }
 
 /// Searches for an order that explains the beginning of a history.
-pub fn linearizable(history: &History, terms: &Terms) -> Vec<String> {
+pub fn linearizable(history: &History, terms: &Guarantees) -> Vec<String> {
     linearizable_within(history, terms, &|holders| holders.len() <= terms.seats)
 }
 
 /// Like [`linearizable`], for any limits. `fit` says whether these holders may have sessions together.
-pub(super) fn linearizable_within(history: &History, terms: &Terms, fit: &dyn Fn(&[&str]) -> bool) -> Vec<String> {
+pub(super) fn linearizable_within(history: &History, terms: &Guarantees, fit: &dyn Fn(&[&str]) -> bool) -> Vec<String> {
     let (ops, holders) = operations(history, terms.lives());
     let mut search = Search {
         ops: &ops,

@@ -29,12 +29,12 @@ pub use never_oversold::never_oversold;
 pub use one_seat_per_holder::one_seat_per_holder;
 pub use pool::{Job, PoolHistory, PoolTerms, Project, SeenPlace, pool};
 pub use released_once::released_once;
-pub use terms::Terms;
+pub use terms::Guarantees;
 
 use crate::history::History;
 
 /// All violations in the history of one license.
-pub fn all(history: &History, terms: &Terms) -> Vec<String> {
+pub fn all(history: &History, terms: &Guarantees) -> Vec<String> {
     let mut broken = Vec::new();
     broken.extend(never_oversold(history, terms));
     broken.extend(never_expired_early(history, terms));

@@ -1,11 +1,11 @@
 //! A session that is renewed does not expire.
 
-use super::terms::Terms;
+use super::terms::Guarantees;
 use crate::history::{Asked, History, Told};
 
 /// NeverExpiredEarly and AckedSurvives: a session whose ttl has not passed since its last renewal, and that was not
 /// released, still exists at the next call.
-pub fn never_expired_early(history: &History, terms: &Terms) -> Vec<String> {
+pub fn never_expired_early(history: &History, terms: &Guarantees) -> Vec<String> {
     let lives = history.sessions();
     let mut broken = Vec::new();
     for call in &history.calls {

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::terms::Terms;
+use super::terms::Guarantees;
 use crate::history::{History, Us};
 
 /// NeverOversold: at any moment, the holders that certainly hold a seat are not more than the seats. A session
 /// certainly holds a seat from the answer that granted it until its release is requested, or until its ttl has passed
 /// since the start of the last call that renewed it.
-pub fn never_oversold(history: &History, terms: &Terms) -> Vec<String> {
+pub fn never_oversold(history: &History, terms: &Guarantees) -> Vec<String> {
     let mut edges: Vec<(Us, i64, String)> = Vec::new();
     for life in history.sessions().into_values() {
         let end = life.held_until(terms.lives());

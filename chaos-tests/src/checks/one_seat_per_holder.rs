@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::terms::Terms;
+use super::terms::Guarantees;
 use crate::history::{Asked, History, Told, Us};
 
 /// OneSeatPerHolder: a holder that certainly has a seat during its request for another session is not refused for lack
 /// of seats.
-pub fn one_seat_per_holder(history: &History, terms: &Terms) -> Vec<String> {
+pub fn one_seat_per_holder(history: &History, terms: &Guarantees) -> Vec<String> {
     let mut held: BTreeMap<String, Vec<(Us, Us)>> = BTreeMap::new();
     for life in history.sessions().into_values() {
         let end = life.held_until(terms.lives());

@@ -4,13 +4,13 @@
 use std::collections::BTreeMap;
 
 use super::linearizable::linearizable_within;
-use super::terms::Terms;
+use super::terms::Guarantees;
 use crate::history::{History, Us};
 
 /// The limits of a license with one unit.
 #[derive(Debug, Clone, Copy)]
 pub struct PoolTerms {
-    pub terms: Terms,
+    pub terms: Guarantees,
     pub cores: u64,
     /// The cores that are reserved for [`Project::Reserved`].
     pub reserved: u64,
@@ -154,7 +154,7 @@ mod tests {
     use crate::history::Call;
 
     const POOL: PoolTerms = PoolTerms {
-        terms: Terms { seats: 2, ..TERMS },
+        terms: Guarantees { seats: 2, ..TERMS },
         cores: 8,
         reserved: 2,
         maximum: 4,

@@ -3,11 +3,11 @@
 use anyhow::{Result, bail, ensure};
 
 use super::load::{SEATS, TTL_SECONDS};
-use crate::checks::{self, Terms};
+use crate::checks::{self, Guarantees};
 use crate::client::Recorder;
 use crate::history::Told;
 
-pub(super) fn judge(recorder: &Recorder, terms: &Terms) -> Result<()> {
+pub(super) fn judge(recorder: &Recorder, terms: &Guarantees) -> Result<()> {
     let broken = checks::all(&recorder.history(), terms);
     ensure!(
         broken.is_empty(),
@@ -31,7 +31,7 @@ pub(super) fn judge_load(recorder: &Recorder) -> Result<()> {
     }
     judge(
         recorder,
-        &Terms {
+        &Guarantees {
             seats: SEATS as usize,
             ttl: TTL_SECONDS * 1_000_000,
         },

@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep};
 
 use super::judge::judge;
 use super::load::http;
-use crate::checks::Terms;
+use crate::checks::Guarantees;
 use crate::client::{Client, Recorder};
 use crate::cluster::Cluster;
 use crate::history::Told;
@@ -75,7 +75,7 @@ pub async fn rush(usher: &Path, data: &Path, rounds: usize, holders: usize) -> R
         }
         judge(
             &recorder,
-            &Terms {
+            &Guarantees {
                 seats: 100,
                 ttl: 360_000_000,
             },

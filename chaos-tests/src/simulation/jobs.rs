@@ -23,14 +23,14 @@ use super::host::API_PORT;
 use super::http::{ask, http_on, now};
 use super::setup::Made;
 use super::world::{Trace, World};
-use crate::checks::{self, Job, PoolHistory, PoolTerms, Project, SeenPlace, Terms};
+use crate::checks::{self, Guarantees, Job, PoolHistory, PoolTerms, Project, SeenPlace};
 use crate::client::read;
 use crate::history::{Asked, Call, Told, Us};
 
 const HEARTBEAT_SECONDS: u64 = 2;
 
 const POOL: PoolTerms = PoolTerms {
-    terms: Terms {
+    terms: Guarantees {
         seats: 3,
         ttl: 8_000_000,
     },

@@ -16,13 +16,13 @@ use super::http::http;
 use super::operator;
 use super::surroundings::SimulatedEntropy;
 use super::world::World;
-use crate::checks::Terms;
+use crate::checks::Guarantees;
 
 /// The terms and the clients of one license.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Sold {
     /// The license's seats, and how long a session lives.
-    pub(super) terms: Terms,
+    pub(super) terms: Guarantees,
     /// The number of programs.
     pub(super) clients: u64,
     /// The number of devices. With fewer devices than programs, some share a seat.
@@ -49,7 +49,7 @@ pub(super) fn sold(world: &World) -> Vec<Sold> {
     licenses
         .into_iter()
         .map(|(seats, clients, devices)| Sold {
-            terms: Terms {
+            terms: Guarantees {
                 seats: usize::try_from(seats).expect("a small number"),
                 ttl: (4 + world.below(5)) * 1_000_000,
             },

@@ -21,7 +21,7 @@ use super::schedule::{Planned, Schedule};
 use super::site::{Audits, MACHINES, Site, api_url, trusting};
 use super::tally::Tally;
 use crate::admin::key_of;
-use crate::checks::{self, Terms};
+use crate::checks::{self, Guarantees};
 use crate::client::{Client, Recorder};
 use crate::processes::load::hold;
 
@@ -199,7 +199,7 @@ async fn weather(site: &Site, planned: &[Planned], round: usize, tally: &mut Tal
     until_alike(site).await?;
     let history = recorder.history();
     tally.add(&history);
-    let terms = Terms {
+    let terms = Guarantees {
         seats: SEATS as usize,
         ttl: TTL_SECONDS * 1_000_000,
     };

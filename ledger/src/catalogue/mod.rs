@@ -57,4 +57,4 @@ pub use types::temporary::{ExtraSeats, KEY_REPLACED, OldKey, PreviousKey, Replac
 pub use types::token_limits::TokenLimits;
 
 pub(crate) use types::entitlements::{json_bytes, merge};
-pub(crate) use types::terms::Terms;
+pub(crate) use types::terms::ResolvedLicense;

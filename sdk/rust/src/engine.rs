@@ -12,7 +12,7 @@ use crate::exchange::{Exchange, Reply};
 use crate::files::SeatLoans;
 use crate::permit::{Held, HeldPermit, Keeper, NotStarted};
 use crate::progress::{Progress, Shared, StateFile};
-use crate::protocol::{Action, Call, Deleted, Ending, Kept, Phase, Protocol, State, StateChange, Terms};
+use crate::protocol::{Action, Call, Deleted, Ending, Kept, Phase, Protocol, SignedTerms, State, StateChange};
 use crate::settings::KeySource;
 use crate::start_context::Start;
 use crate::warnings::warning;
@@ -374,7 +374,8 @@ impl Engine {
             }
             Action::Started => {
                 self.is_moving = false;
-                if let Some(license) = Terms::of(self.protocol.standing()).map(|terms| terms.names[0].to_owned()) {
+                if let Some(license) = SignedTerms::of(self.protocol.standing()).map(|terms| terms.names[0].to_owned())
+                {
                     self.keep_key(&license);
                 }
                 self.publish(|progress| progress.started = Some(Ok(())));

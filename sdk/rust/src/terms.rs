@@ -6,7 +6,7 @@ use std::time::SystemTime;
 use crate::clock::{day, moment, parse_time, seconds};
 use crate::entitlements::is_on;
 use crate::error::{Error, is_web_address};
-use crate::protocol::Terms;
+use crate::protocol::SignedTerms;
 use crate::release_date::ReleaseDate;
 use crate::seat::{Entitlement, Seat};
 
@@ -101,7 +101,7 @@ impl Seat {
     /// The seat's license.
     pub fn license(&self) -> Option<LicenseInfo> {
         self.read(
-            |Terms {
+            |SignedTerms {
                  names, display, dates, ..
              }| {
                 let count = |number: Option<i64>| number?.try_into().ok();
@@ -184,7 +184,7 @@ impl Seat {
     /// used.
     pub fn offline_until(&self) -> Option<SystemTime> {
         let standing = self.standing();
-        let mut end = Terms::of(&standing)?.offline_until;
+        let mut end = SignedTerms::of(&standing)?.offline_until;
         if let (Some(token), Some(now)) = (&standing.token, self.now())
             && standing.permit.is_none()
             && token.high_water_mark.is_set_back(&now)
@@ -211,13 +211,13 @@ impl Seat {
         })
     }
 
-    fn read<T>(&self, read: impl FnOnce(Terms<'_>) -> Option<T>) -> Option<T> {
-        Terms::of(&self.standing()).and_then(read)
+    fn read<T>(&self, read: impl FnOnce(SignedTerms<'_>) -> Option<T>) -> Option<T> {
+        SignedTerms::of(&self.standing()).and_then(read)
     }
 
-    fn while_entitled<T>(&self, read: impl FnOnce(Terms<'_>) -> Option<T>) -> Option<T> {
+    fn while_entitled<T>(&self, read: impl FnOnce(SignedTerms<'_>) -> Option<T>) -> Option<T> {
         let standing = self.standing();
-        Terms::of(&standing)
+        SignedTerms::of(&standing)
             .filter(|_| self.state_of(&standing).is_entitled())
             .and_then(read)
     }

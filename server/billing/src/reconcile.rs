@@ -20,7 +20,7 @@ use crate::record::{LicenseSource, Record, Sale, Standing};
 use crate::settings::Policy;
 use crate::statement::Statement;
 use crate::stripe::objects::{CLUSTER, CUSTOMER, LICENSE, REPLACES, Subscription, TERM_END, Time, is_final};
-use crate::terms::{PLAN_SEATS, Terms, can_continue, can_move, is_sellable, next_change, same_product};
+use crate::terms::{PLAN_SEATS, PaidTerms, can_continue, can_move, is_sellable, next_change, same_product};
 use crate::wanted::{Arrears, State, wanted};
 use crate::{key, notices};
 
@@ -116,7 +116,7 @@ impl Run {
         lookup: &LookupKey,
         transaction: &mut Transaction,
         record: &mut Record,
-        mut terms: Terms,
+        mut terms: PaidTerms,
     ) {
         let Some((mut sale, read)) = self.sale(ledger, lookup, record, terms) else {
             return;
@@ -203,7 +203,7 @@ impl Run {
 
     /// Calculates the license's terms, and updates the derived fields of `record`. On failure, returns the state that
     /// explains why no license is changed.
-    fn terms(&self, ledger: &Ledger, record: &mut Record) -> Result<Terms, State> {
+    fn terms(&self, ledger: &Ledger, record: &mut Record) -> Result<PaidTerms, State> {
         let (plan, statement) = record.plan.zip(self.statement.as_ref()).ok_or(State::UnmappedPrice)?;
         let bills = &statement.bills;
         let customer = record.customer.ok_or(State::UnknownCustomer)?;
@@ -262,7 +262,7 @@ impl Run {
             .or((bought > 1 && seats == PLAN_SEATS).then(|| SEVERAL_PLANS.to_owned()));
         record.standing.state = wanted.state;
         record.standing.usable_until = wanted.usable_until;
-        Ok(Terms {
+        Ok(PaidTerms {
             customer,
             plan,
             seats,
@@ -280,7 +280,13 @@ impl Run {
 
     /// Returns the sale that this subscription controls, with its revision. Returns `None` if the subscription does not
     /// qualify for a license yet, or if another subscription has taken over the license.
-    fn sale(&self, ledger: &Ledger, lookup: &LookupKey, record: &Record, terms: Terms) -> Option<(Sale, Option<Seq>)> {
+    fn sale(
+        &self,
+        ledger: &Ledger,
+        lookup: &LookupKey,
+        record: &Record,
+        terms: PaidTerms,
+    ) -> Option<(Sale, Option<Seq>)> {
         if let Some(license) = record.license {
             let sale = Sale::of(ledger, license).filter(|sale| sale.value.subscription.as_ref() == Some(&record.id))?;
             return Some((sale.value, Some(sale.revision)));
@@ -310,7 +316,7 @@ impl Run {
 
     /// Returns the license that the buyer wanted to keep, or else a new license, so that every payment gets one. After
     /// a restore, the wanted license may be missing, or usher may have seen this subscription's successor first.
-    fn choose_license(&self, ledger: &Ledger, lookup: &LookupKey, terms: Terms) -> Option<LicenseId> {
+    fn choose_license(&self, ledger: &Ledger, lookup: &LookupKey, terms: PaidTerms) -> Option<LicenseId> {
         let subscription = &self.subscription;
         let new = Some(key::license_id(lookup, &subscription.id)).filter(|id| ledger.license(*id).is_none());
         let Some(kept) = subscription

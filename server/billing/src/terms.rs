@@ -28,7 +28,7 @@ fn own_seats(seats: u32) -> Option<u32> {
 
 /// The terms that a license should have according to its payments.
 #[derive(Clone, Copy)]
-pub(crate) struct Terms {
+pub(crate) struct PaidTerms {
     pub(crate) customer: CustomerId,
     pub(crate) plan: PlanId,
     pub(crate) seats: u32,
@@ -78,7 +78,12 @@ pub(crate) fn seats_of(ledger: &Ledger, license: &License) -> u32 {
 }
 
 /// Returns the next change that brings a license closer to `terms`, and records the new values in `sale`.
-pub(crate) fn next_change(ledger: &Ledger, lookup: &LookupKey, sale: &mut Sale, terms: Terms) -> Option<LicenseChange> {
+pub(crate) fn next_change(
+    ledger: &Ledger,
+    lookup: &LookupKey,
+    sale: &mut Sale,
+    terms: PaidTerms,
+) -> Option<LicenseChange> {
     let plan_before = sale.plan.replace(terms.plan);
     let seats_before = sale.seats.replace(terms.seats);
     let Some(license) = ledger.license(sale.license) else {
@@ -136,7 +141,7 @@ pub(crate) fn next_change(ledger: &Ledger, lookup: &LookupKey, sale: &mut Sale, 
     })
 }
 
-fn creation(ledger: &Ledger, lookup: &LookupKey, id: LicenseId, terms: Terms) -> LicenseChange {
+fn creation(ledger: &Ledger, lookup: &LookupKey, id: LicenseId, terms: PaidTerms) -> LicenseChange {
     let license = CreateLicense {
         seats: own_seats(terms.seats),
         starts_at: Some(ledger.at()),
@@ -154,13 +159,13 @@ fn creation(ledger: &Ledger, lookup: &LookupKey, id: LicenseId, terms: Terms) ->
 }
 
 /// The periods of meters count from the purchase, as those of billing do, even if the license is older or comes later.
-fn periods_from(ledger: &Ledger, terms: Terms) -> Option<LicenseSetting> {
+fn periods_from(ledger: &Ledger, terms: PaidTerms) -> Option<LicenseSetting> {
     let has_meters = !ledger.plan_settings(terms.plan).meters.is_empty();
     (has_meters && terms.bought_at.is_some()).then_some(LicenseSetting::PeriodsFrom(terms.bought_at))
 }
 
 /// After a trial or a pause, the months of meters count from the new billing cycle. Their years do if a year was paid.
-fn period_starts(ledger: &Ledger, license: LicenseId, terms: Terms) -> Option<LicenseSetting> {
+fn period_starts(ledger: &Ledger, license: LicenseId, terms: PaidTerms) -> Option<LicenseSetting> {
     let ((from, until), stored) = (terms.bought_again?, ledger.period_starts(license));
     let start = |period: Period, is_paid: bool| {
         let is_used = ledger.meters_of(license).any(|(_, meter)| meter.period == period);
@@ -176,7 +181,7 @@ fn period_starts(ledger: &Ledger, license: LicenseId, terms: Terms) -> Option<Li
 }
 
 /// The settings that announce the periods of an early renewal, or withdraw them. Periods that have begun stay.
-fn next_periods(ledger: &Ledger, license: LicenseId, terms: Terms) -> Vec<LicenseSetting> {
+fn next_periods(ledger: &Ledger, license: LicenseId, terms: PaidTerms) -> Vec<LicenseSetting> {
     let has_meters = !ledger.plan_settings(terms.plan).meters.is_empty();
     let [stored, wanted] = [
         ledger.next_periods_from(license),

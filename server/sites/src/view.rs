@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use trust::{Artefact, GrantClaims, GrantedAddition, GrantedLicense, LicenseUsage, SiteState, UsageClaims, UsedHour};
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::plan_fields::SeatSettings;
-use usher_licenses::catalogue::plan_terms::Terms;
+use usher_licenses::catalogue::plan_terms::PlanTermsView;
 use usher_licenses::catalogue::plan_units::PlanUnits;
 use usher_licenses::catalogue::seat_kind::ActivationSettings;
 use usher_node::signer::point;
@@ -61,7 +61,7 @@ pub(crate) struct LicenseInGrant {
     /// The display names of product and plan.
     name: String,
     expires_at: Timestamp,
-    terms: Terms,
+    terms: PlanTermsView,
     #[serde(flatten)]
     settings: SeatSettings,
     #[serde(flatten)]
@@ -135,7 +135,7 @@ impl SiteGrant {
             plan: format!("{}:{}", license.product, license.plan),
             name: format!("{} {}", license.product_name, license.plan_name),
             expires_at: Timestamp(point(license.expires_at)),
-            terms: Terms::of(&plan_terms(license)),
+            terms: PlanTermsView::of(&plan_terms(license)),
             settings: SeatSettings::of(&settings(license)),
             units: license
                 .units

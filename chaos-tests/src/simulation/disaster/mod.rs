@@ -17,7 +17,7 @@ use super::outcome::Outcome;
 use super::setup::{Sold, set_up, sold};
 use super::stage;
 use super::workload::Workload;
-use crate::checks::{self, Terms};
+use crate::checks::{self, Guarantees};
 use crate::history::{Asked, Call, History};
 
 /// Runs the disaster of `seed`. With `loud`, prints every event on standard error.
@@ -98,7 +98,7 @@ fn check_nodes(drill: &mut Drill) -> Result<()> {
     })
 }
 
-fn violations(history: &History, terms: &Terms) -> Vec<String> {
+fn violations(history: &History, terms: &Guarantees) -> Vec<String> {
     if history.calls.iter().all(|call| epoch_of(&call.told) != Some(1)) {
         return checks::all(history, terms);
     }

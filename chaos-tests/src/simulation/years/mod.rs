@@ -29,7 +29,7 @@ use super::setup::{Sold, set_up};
 use super::stage;
 use super::surroundings::{EPOCH_MS, SimulatedEntropy};
 use super::world::Trace;
-use crate::checks::Terms;
+use crate::checks::Guarantees;
 
 const DAY_MS: u64 = 86_400_000;
 const EVENTS: usize = 8;
@@ -117,7 +117,7 @@ impl Life {
     fn open(&mut self) -> Result<()> {
         let (machines, world) = (Rc::clone(&self.drill.machines), Arc::clone(&self.drill.world));
         let sold = Sold {
-            terms: Terms {
+            terms: Guarantees {
                 seats: 1,
                 ttl: 30_000_000,
             },

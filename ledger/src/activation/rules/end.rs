@@ -3,7 +3,7 @@
 use crate::activation::{Activation, DEACTIVATED, Deactivation, EndActivation, Mover, Moves, ReturnedPermits};
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::id::{ActivationNo, LicenseId, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
@@ -50,7 +50,7 @@ impl Ledger {
     }
 
     /// Rejects a caller who has fewer than `count` moves left.
-    pub(crate) fn check_moves(&self, terms: Terms<'_>, by: Mover, count: u32) -> Result<(), Rejection> {
+    pub(crate) fn check_moves(&self, terms: ResolvedLicense<'_>, by: Mover, count: u32) -> Result<(), Rejection> {
         let Some(moves) = self.moves(terms.license.id, by).filter(|moves| moves.left < count) else {
             return Ok(());
         };

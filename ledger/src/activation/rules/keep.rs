@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::activation::{Activation, Hardware, OVER_SEATS_FOR, Part, Permit, Turnover};
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::id::{ActivationNo, LicenseId};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
@@ -25,7 +25,7 @@ pub(crate) struct Contact<'a> {
 
 impl Ledger {
     /// Rejects a machine whose trial has ended, or whose activation has exceeded the license's seats for too long.
-    pub(crate) fn check_may_run(&self, terms: Terms<'_>, row: &Activation) -> Result<(), Rejection> {
+    pub(crate) fn check_may_run(&self, terms: ResolvedLicense<'_>, row: &Activation) -> Result<(), Rejection> {
         self.check_trial(terms, row.trial_ends_at)?;
         let is_late = self
             .over_seats_until(terms)
@@ -40,7 +40,7 @@ impl Ledger {
         Ok(())
     }
 
-    pub(crate) fn check_trial(&self, terms: Terms<'_>, ends_at: Option<At>) -> Result<(), Rejection> {
+    pub(crate) fn check_trial(&self, terms: ResolvedLicense<'_>, ends_at: Option<At>) -> Result<(), Rejection> {
         match ends_at.filter(|end| *end <= self.meta.at) {
             Some(expired_at) => Err(Rejection::LicenseExpired {
                 expired_at,
@@ -52,7 +52,7 @@ impl Ledger {
 
     /// If a license has more activations than seats, returns when the newest machines must stop. A site gets no such
     /// grace period, because it must stay within its grant.
-    pub(crate) fn over_seats_until(&self, terms: Terms<'_>) -> Option<SessionTime> {
+    pub(crate) fn over_seats_until(&self, terms: ResolvedLicense<'_>) -> Option<SessionTime> {
         let (license, now) = (terms.license.id, self.meta.session_time);
         if terms.trial().is_some() || self.activations.count(license) <= terms.limit() {
             return None;
@@ -98,7 +98,12 @@ impl Ledger {
 
     /// Returns the activation as it must be stored after a call from its machine. Returns `None` if nothing needs to be
     /// written, because the stored deadlines still cover the new permit or token.
-    pub(crate) fn after_contact(&self, terms: Terms<'_>, row: &Activation, contact: Contact<'_>) -> Option<Activation> {
+    pub(crate) fn after_contact(
+        &self,
+        terms: ResolvedLicense<'_>,
+        row: &Activation,
+        contact: Contact<'_>,
+    ) -> Option<Activation> {
         let (at, now) = (self.meta.at, self.meta.session_time);
         let (plan, activation) = (&terms.plan.terms, terms.activation_terms());
         let seat_ends = self.seat_ends(terms, row).unwrap_or(At::MAX);
@@ -170,7 +175,7 @@ impl Ledger {
         self.activations.put(row);
     }
 
-    pub(crate) fn permit(&self, terms: Terms<'_>, row: &Activation) -> Box<Permit> {
+    pub(crate) fn permit(&self, terms: ResolvedLicense<'_>, row: &Activation) -> Box<Permit> {
         let ends = [terms.runs_until(row, self.meta.at), self.seat_ends(terms, row)];
         Box::new(Permit {
             activation: row.no,

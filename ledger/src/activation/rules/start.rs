@@ -4,7 +4,7 @@ use crate::activation::rules::keep::Contact;
 use crate::activation::{Activation, BEYOND_SEATS, Deactivation, Hardware, Mover, Part};
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::command::Command;
 use crate::id::{ActivationNo, LicenseId, SessionNo};
 use crate::ledger::Ledger;
@@ -40,7 +40,11 @@ impl<'a> From<&SeatRequest<'a>> for Contact<'a> {
 impl Ledger {
     /// Finds the seat for an acquire on a license with activations, or rejects the acquire. The caller has checked that
     /// the license is usable. Changes nothing.
-    pub(crate) fn check_activation(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Result<Seat, Rejection> {
+    pub(crate) fn check_activation(
+        &self,
+        terms: ResolvedLicense<'_>,
+        request: &SeatRequest<'_>,
+    ) -> Result<Seat, Rejection> {
         check_no_use(request.named)?;
         if request.permit.is_some_and(|permit| permit.is_chosen) && !terms.activation_terms().allows_chosen_fingerprints
         {
@@ -97,7 +101,7 @@ impl Ledger {
     /// that the request asks to replace.
     pub(crate) fn find_free_activation(
         &self,
-        terms: Terms<'_>,
+        terms: ResolvedLicense<'_>,
         replaces: Option<ActivationNo>,
     ) -> Result<Seat, Rejection> {
         let Err(rejection) = self.check_free_seat(terms, None) else {

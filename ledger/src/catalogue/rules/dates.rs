@@ -3,7 +3,9 @@
 
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
-use crate::catalogue::{CreateLicense, Dates, FirstUse, LicenseSetting, PutLicense, Term, Terms, UpdateLicense};
+use crate::catalogue::{
+    CreateLicense, Dates, FirstUse, LicenseSetting, PutLicense, ResolvedLicense, Term, UpdateLicense,
+};
 use crate::command::Command;
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
@@ -17,7 +19,7 @@ const LATE_MAX: Span = Span::from_secs(366 * 86_400);
 const TERM_MAX: Span = Span::from_secs(36_600 * 86_400);
 
 /// Rejects a build that was released after the license's updates ended.
-pub(crate) fn check_released(terms: Terms<'_>, released: Option<At>) -> Result<(), Rejection> {
+pub(crate) fn check_released(terms: ResolvedLicense<'_>, released: Option<At>) -> Result<(), Rejection> {
     match terms.dates.updates_until.zip(released) {
         Some((updates_until, released)) if released > updates_until => Err(Rejection::UpdatesEnded {
             updates_until,

@@ -1,12 +1,12 @@
 //! Whether a license is usable, and the reason if not.
 
-use crate::catalogue::{LicenseStatus, Terms};
+use crate::catalogue::{LicenseStatus, ResolvedLicense};
 use crate::outcome::Rejection;
 use crate::time::At;
 
 /// Rejects a license that is revoked, suspended, expired or not started. An operator's decision takes precedence over
 /// the dates.
-pub(crate) fn check_usable(terms: Terms<'_>, at: At) -> Result<(), Rejection> {
+pub(crate) fn check_usable(terms: ResolvedLicense<'_>, at: At) -> Result<(), Rejection> {
     let license = terms.license;
     let renewal_url = || terms.product.renewal_url.clone();
     match &license.status {

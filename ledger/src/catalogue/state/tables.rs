@@ -8,7 +8,7 @@ use crate::by_hash::ByHash;
 use crate::catalogue::state::settings::Settings;
 use crate::catalogue::state::temporary::Temporary;
 use crate::catalogue::{
-    Customer, Dates, Entitlements, License, Plan, PlanSettings, Product, SeatLimit, Terms, json_bytes, merge,
+    Customer, Dates, Entitlements, License, Plan, PlanSettings, Product, ResolvedLicense, SeatLimit, json_bytes, merge,
 };
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::row::rows::Rows;
@@ -95,12 +95,12 @@ impl Catalogue {
     }
 
     /// A license with its plan and product. A license's plan and a plan's product are never removed.
-    pub(crate) fn terms(&self, license: LicenseId) -> Option<Terms<'_>> {
+    pub(crate) fn terms(&self, license: LicenseId) -> Option<ResolvedLicense<'_>> {
         self.terms_of(self.licenses.get(license)?)
     }
 
     /// Like `terms`, for a row that was already found.
-    pub(crate) fn terms_of<'a>(&'a self, license: &'a License) -> Option<Terms<'a>> {
+    pub(crate) fn terms_of<'a>(&'a self, license: &'a License) -> Option<ResolvedLicense<'a>> {
         let plan = self.plans.get(license.plan)?;
         let product = self.products.get(plan.product)?;
         let own = if license.entitlements.is_empty() {
@@ -112,7 +112,7 @@ impl Catalogue {
         let extra = self.temporary.seats.get(license.id).map_or(0, |extra| extra.seats);
         let (settings, mut dates) = (self.settings_for(license), self.own_dates(license.id));
         dates.updates_until = settings.updates_until.or(dates.updates_until);
-        Some(Terms {
+        Some(ResolvedLicense {
             settings,
             activation: settings.activation.as_ref(),
             dates,
@@ -158,7 +158,7 @@ impl Catalogue {
     }
 
     /// Like `terms`, but panics if the license does not exist.
-    pub(crate) fn known_terms(&self, license: LicenseId) -> Terms<'_> {
+    pub(crate) fn known_terms(&self, license: LicenseId) -> ResolvedLicense<'_> {
         self.terms(license)
             .expect("licenses, their plans and their products are never removed")
     }

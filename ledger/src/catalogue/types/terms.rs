@@ -8,7 +8,7 @@ use crate::time::{At, Span};
 
 /// A license with everything that is needed to grant its seats.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Terms<'a> {
+pub(crate) struct ResolvedLicense<'a> {
     pub(crate) license: &'a License,
     pub(crate) plan: &'a Plan,
     pub(crate) product: &'a Product,
@@ -21,7 +21,7 @@ pub(crate) struct Terms<'a> {
     pub(crate) dates: Dates,
 }
 
-impl Terms<'_> {
+impl ResolvedLicense<'_> {
     /// The license's seats, including extra seats.
     pub(crate) const fn seats(&self) -> u32 {
         self.seat_limit.seats()

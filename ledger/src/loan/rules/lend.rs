@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
-use crate::catalogue::{HolderPolicy, Terms};
+use crate::catalogue::{HolderPolicy, ResolvedLicense};
 use crate::command::Command;
 use crate::id::{HolderKey, LicenseId, SessionNo};
 use crate::ledger::Ledger;
@@ -22,7 +22,7 @@ const LOANS_PER_SEAT_MAX: usize = 8;
 
 impl Ledger {
     /// Rejects a loan that the license or the machine's other loans do not allow.
-    pub(crate) fn claim_for_loan(&self, terms: Terms<'_>, borrow: &Borrow) -> Result<Claim, Rejection> {
+    pub(crate) fn claim_for_loan(&self, terms: ResolvedLicense<'_>, borrow: &Borrow) -> Result<Claim, Rejection> {
         check_end(terms, borrow.until, self.meta.at)?;
         // While the cluster clock lags, a loan would hold its seat for the length of the lag in addition to its own
         // length.
@@ -45,7 +45,7 @@ impl Ledger {
 
     /// The holder of a loan. A loan's token names no user, so the holder is normally the machine. With named seats it
     /// is the assigned address instead: all seats may be assigned, and a machine must not take one away from its user.
-    fn borrower(&self, terms: Terms<'_>, borrow: &Borrow) -> Result<HolderKey, Rejection> {
+    fn borrower(&self, terms: ResolvedLicense<'_>, borrow: &Borrow) -> Result<HolderKey, Rejection> {
         if terms.plan.terms.holder != HolderPolicy::NamedUser {
             return Ok(borrow.by_fingerprint);
         }
@@ -151,7 +151,7 @@ pub(crate) fn check_loan_details(request: &SeatRequest<'_>) -> Result<(), Reject
     Ok(())
 }
 
-fn check_end(terms: Terms<'_>, until: At, at: At) -> Result<(), Rejection> {
+fn check_end(terms: ResolvedLicense<'_>, until: At, at: At) -> Result<(), Rejection> {
     let days = days_max(terms.entitlements);
     if days == 0 || terms.activation.is_some() {
         return Err(not_allowed("the license does not allow borrowing"));

@@ -4,7 +4,7 @@ use crate::activation::rules::start::Seat;
 use crate::actor::Actor;
 use crate::catalogue::rules::dates::check_released;
 use crate::catalogue::rules::usable::check_usable;
-use crate::catalogue::{HolderPolicy, Terms};
+use crate::catalogue::{HolderPolicy, ResolvedLicense};
 use crate::command::Command;
 use crate::id::{HolderKey, SessionNo};
 use crate::ledger::Ledger;
@@ -167,7 +167,7 @@ impl Ledger {
     }
 
     /// Rejects a holder that has too many sessions, or needs a seat when none is free.
-    pub(crate) fn check_seat(&self, terms: Terms<'_>, claim: Claim, is_loan: bool) -> Result<(), Rejection> {
+    pub(crate) fn check_seat(&self, terms: ResolvedLicense<'_>, claim: Claim, is_loan: bool) -> Result<(), Rejection> {
         // All sessions of a holder share its seat, and a replaced session passes its seat on to the new one.
         match self.sessions.of_holder(terms.license.id, claim.place.holder).len() {
             0 => self.check_free_seat(terms, Some(claim.place.offline_app)),
@@ -176,7 +176,7 @@ impl Ledger {
         }
     }
 
-    pub(crate) fn check_holder_limit(&self, terms: Terms<'_>, claim: Claim) -> Result<(), Rejection> {
+    pub(crate) fn check_holder_limit(&self, terms: ResolvedLicense<'_>, claim: Claim) -> Result<(), Rejection> {
         let limit = terms.plan.terms.sessions_per_holder_max;
         let sessions = self.sessions.of_holder(terms.license.id, claim.place.holder).len();
         let in_use = u32::try_from(sessions).unwrap_or(u32::MAX);
@@ -197,7 +197,7 @@ impl Ledger {
         })
     }
 
-    fn claim(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Result<Claim, Rejection> {
+    fn claim(&self, terms: ResolvedLicense<'_>, request: &SeatRequest<'_>) -> Result<Claim, Rejection> {
         let policy = terms.plan.terms.holder;
         let place = self
             .place(policy, request)
@@ -232,14 +232,14 @@ impl Ledger {
 
     /// The rejection for an acquire without a holder. With named seats, the cause can be a user token without a
     /// verified address.
-    fn why_no_holder(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Rejection {
+    fn why_no_holder(&self, terms: ResolvedLicense<'_>, request: &SeatRequest<'_>) -> Rejection {
         match request.user {
             Some(_) => self.not_assigned(terms, request),
             None => Rejection::UserRequired,
         }
     }
 
-    fn not_assigned(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Rejection {
+    fn not_assigned(&self, terms: ResolvedLicense<'_>, request: &SeatRequest<'_>) -> Rejection {
         Rejection::SeatNotAssigned {
             email: request.by_address.and_then(|_| request.email().cloned()),
             seats: terms.seats(),

@@ -1,6 +1,6 @@
 //! How many more holders a license admits. Acquires, loans, tickets and activations all use this calculation.
 
-use crate::catalogue::{OfflineMode, Terms};
+use crate::catalogue::{OfflineMode, ResolvedLicense};
 use crate::id::{HolderKey, LicenseId};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
@@ -77,7 +77,7 @@ impl Ledger {
     /// is the holder whose offline app the grant would replace; that offline app is not counted.
     pub(crate) fn check_free_seat(
         &self,
-        terms: Terms<'_>,
+        terms: ResolvedLicense<'_>,
         own_offline_app: Option<HolderKey>,
     ) -> Result<(), Rejection> {
         // If it is unknown when a seat will be free, `retry_after` is the ttl, so that clients do not retry constantly.
@@ -92,7 +92,7 @@ impl Ledger {
     }
 
     /// How many new holders [`Self::check_free_seat`] admits.
-    pub(crate) fn free_seats(&self, terms: Terms<'_>, own_offline_app: Option<HolderKey>) -> u32 {
+    pub(crate) fn free_seats(&self, terms: ResolvedLicense<'_>, own_offline_app: Option<HolderKey>) -> u32 {
         let at_site = self.allotment_budget(terms, own_offline_app).map(SeatBudget::free);
         self.seat_budget(terms, own_offline_app)
             .free()
@@ -106,7 +106,7 @@ impl Ledger {
     }
 
     /// The budget of the license itself.
-    pub(crate) fn seat_budget(&self, terms: Terms<'_>, own_offline_app: Option<HolderKey>) -> SeatBudget {
+    pub(crate) fn seat_budget(&self, terms: ResolvedLicense<'_>, own_offline_app: Option<HolderKey>) -> SeatBudget {
         let license = terms.license.id;
         SeatBudget {
             limit: terms.limit(),
@@ -120,7 +120,7 @@ impl Ledger {
 
     /// The budget of all pools of an allotment together. Checking each pool's limit is not enough, because a pool that
     /// was reduced or revoked keeps its sessions.
-    fn allotment_budget(&self, terms: Terms<'_>, own_offline_app: Option<HolderKey>) -> Option<SeatBudget> {
+    fn allotment_budget(&self, terms: ResolvedLicense<'_>, own_offline_app: Option<HolderKey>) -> Option<SeatBudget> {
         let allotment = self.site()?.allotment_of(terms.license.id)?;
         Some(SeatBudget {
             limit: allotment.limit,
@@ -136,7 +136,7 @@ impl Ledger {
     ///
     /// In the offline mode `Reserved`, offline apps arise only when a customer ends sessions. The default there is one
     /// for each seat, so that the customer can free the seats after a crash.
-    pub(crate) fn ghosts_max(&self, terms: Terms<'_>) -> Option<u32> {
+    pub(crate) fn ghosts_max(&self, terms: ResolvedLicense<'_>) -> Option<u32> {
         let plan = &terms.plan.terms;
         let is_reserved = plan.offline == OfflineMode::Reserved && self.supports(Feature::CountedRevocations);
         let max = plan.ghosts_max.or_else(|| is_reserved.then(|| terms.limit()));
@@ -146,7 +146,7 @@ impl Ledger {
     /// The number of offline apps of other holders, and the plan's maximum.
     fn limited_offline_apps(
         &self,
-        terms: Terms<'_>,
+        terms: ResolvedLicense<'_>,
         own: Option<HolderKey>,
         all: impl Fn() -> u32,
     ) -> Option<(u32, u32)> {

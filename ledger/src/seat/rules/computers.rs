@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::catalogue::{HolderPolicy, PlanSettings, Terms};
+use crate::catalogue::{HolderPolicy, PlanSettings, ResolvedLicense};
 use crate::id::{FingerprintHash, HolderKey, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
@@ -17,7 +17,7 @@ impl Ledger {
     /// Rejects a new computer if the system user already runs on as many computers as the plan allows.
     pub(super) fn check_computers(
         &self,
-        terms: Terms<'_>,
+        terms: ResolvedLicense<'_>,
         request: &SeatRequest<'_>,
         claim: Claim,
     ) -> Result<(), Rejection> {

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 
 use crate::activation::{Activation, OVER_SEATS_FOR};
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::id::{HolderKey, LicenseId};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
@@ -24,7 +24,7 @@ struct Reduction {
 impl Ledger {
     /// When an activated computer will lose its seat, because older activations will then take all of the license's
     /// seats. `None` if it keeps its seat.
-    pub(crate) fn seat_ends(&self, terms: Terms<'_>, row: &Activation) -> Option<At> {
+    pub(crate) fn seat_ends(&self, terms: ResolvedLicense<'_>, row: &Activation) -> Option<At> {
         if terms.trial().is_some() || !self.supports(Feature::LastingSeats) {
             return None;
         }
@@ -48,7 +48,7 @@ impl Ledger {
     /// Rejects a loan if, on a day before its end, the loans would hold more than the license then has.
     pub(crate) fn check_loan_lasts(
         &self,
-        terms: Terms<'_>,
+        terms: ResolvedLicense<'_>,
         (holder, until): (HolderKey, At),
         demand: Option<&Demand>,
     ) -> Result<(), Rejection> {
@@ -94,7 +94,7 @@ impl Ledger {
     }
 
     /// The future reductions of a license's amount of a counter, the latest first.
-    fn reductions(&self, terms: Terms<'_>, counter: &Counter) -> Vec<Reduction> {
+    fn reductions(&self, terms: ResolvedLicense<'_>, counter: &Counter) -> Vec<Reduction> {
         let mut own = self.own_additions(terms.license.id, counter);
         own.sort_unstable();
         let mut reductions = self.reductions_by_grant(terms, counter);
@@ -117,7 +117,7 @@ impl Ledger {
     }
 
     /// At a site: the amounts that a pool will have left as the additions of its grant end.
-    fn reductions_by_grant(&self, terms: Terms<'_>, counter: &Counter) -> Vec<Reduction> {
+    fn reductions_by_grant(&self, terms: ResolvedLicense<'_>, counter: &Counter) -> Vec<Reduction> {
         let Some(allotment) = self.site().and_then(|site| site.allotment_of(terms.license.id)) else {
             return Vec::new();
         };

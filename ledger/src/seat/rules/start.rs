@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::activation::Activation;
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::history::state::Counted;
 use crate::id::SessionNo;
 use crate::ledger::Ledger;
@@ -98,7 +98,7 @@ impl Ledger {
 /// Builds the response for a live session. The session may belong to an activation.
 pub(crate) fn allowance(
     session: &Session,
-    terms: Terms<'_>,
+    terms: ResolvedLicense<'_>,
     activation: Option<&Activation>,
     until: Until,
     in_use: u32,

@@ -1,7 +1,7 @@
 //! The deadlines of a session: its token, its client's grace period, and the session itself.
 
 use crate::activation::Activation;
-use crate::catalogue::{OfflineMode, PlanTerms, Terms};
+use crate::catalogue::{OfflineMode, PlanTerms, ResolvedLicense};
 use crate::time::{At, SessionTime, Span};
 
 /// A client stops this long before its seat is freed, to allow for the delay of the response. For a ttl below one
@@ -43,7 +43,12 @@ impl Until {
 
     /// Like [`Self::of`], with the terms of a license. If the session belongs to an activation, its token and grace
     /// period last no longer than a permit would.
-    pub(crate) fn of_session(terms: Terms<'_>, activation: Option<&Activation>, at: At, now: SessionTime) -> Self {
+    pub(crate) fn of_session(
+        terms: ResolvedLicense<'_>,
+        activation: Option<&Activation>,
+        at: At,
+        now: SessionTime,
+    ) -> Self {
         let end = activation.map_or(terms.usable_until(), |row| terms.runs_until(row, at));
         Self::of(&terms.plan.terms, end, at, now)
     }

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::cmp::Reverse;
 
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::id::{HolderKey, LicenseId, Seq, SessionNo, TicketNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Rejection};
@@ -48,7 +48,7 @@ impl Ledger {
     /// Decides a request on a shared license. `seat` is the result of the checks of a plain seat.
     pub(crate) fn admit_share(
         &self,
-        terms: Terms<'_>,
+        terms: ResolvedLicense<'_>,
         request: &SeatRequest<'_>,
         claim: Claim,
         demand: Demand,
@@ -105,7 +105,7 @@ impl Ledger {
     }
 
     /// The license's capacity with the shares of all ready tickets set aside, except that of `except`.
-    pub(crate) fn capacity<'a>(&'a self, terms: Terms<'a>, except: Option<TicketNo>) -> Capacity<'a> {
+    pub(crate) fn capacity<'a>(&'a self, terms: ResolvedLicense<'a>, except: Option<TicketNo>) -> Capacity<'a> {
         let mut capacity = Capacity::now(self, terms);
         let ready = self.sharing.queues.ready(terms.license.id);
         for ticket in ready.filter(|ticket| Some(ticket.no) != except) {
@@ -118,7 +118,7 @@ impl Ledger {
     /// chosen.
     fn check_fit<'a>(
         &self,
-        terms: Terms<'_>,
+        terms: ResolvedLicense<'_>,
         request: &SeatRequest<'_>,
         candidate: Candidate<'a>,
         ticket: Option<&'a Ticket>,
@@ -150,7 +150,12 @@ impl Ledger {
     /// A grant can affect the holder's other tickets in three cases: it is the holder's first session, so that they no
     /// longer need a seat; it raises the holder's largest use within or outside a reservation; or it brings the holder to
     /// its limit of sessions.
-    pub(crate) fn changes_no_turn(&self, terms: Terms<'_>, ticket: &Ticket, candidate: Candidate<'_>) -> bool {
+    pub(crate) fn changes_no_turn(
+        &self,
+        terms: ResolvedLicense<'_>,
+        ticket: &Ticket,
+        candidate: Candidate<'_>,
+    ) -> bool {
         let (license, holder) = (ticket.license, ticket.holder);
         let tickets = self.sharing.queues.of_holder(license, holder).count();
         let sessions = self.sessions.of_holder(license, holder).len();
@@ -173,7 +178,7 @@ impl Ledger {
     /// Like [`Self::changes_no_turn`], for a request whose demand is not calculated yet.
     pub(crate) fn only_takes_its_share(&self, request: &SeatRequest<'_>) -> bool {
         let ticket = self.ticket_by_hash(request.session).filter(|ticket| ticket.is_ready());
-        let is_quick = |(ticket, terms): (&Ticket, Terms<'_>)| {
+        let is_quick = |(ticket, terms): (&Ticket, ResolvedLicense<'_>)| {
             let demand = self.demand(terms, request).ok()??;
             let candidate = Candidate {
                 holder: self.place(terms.plan.terms.holder, request)?.holder,
@@ -231,7 +236,7 @@ impl Ledger {
     /// Rejects a request that would not fit even after waiting. `rejection` is why it does not fit now.
     fn check_possible(
         &self,
-        terms: Terms<'_>,
+        terms: ResolvedLicense<'_>,
         candidate: Candidate<'_>,
         rejection: &Rejection,
     ) -> Result<(), Rejection> {
@@ -242,7 +247,7 @@ impl Ledger {
         empty.fit(candidate, None).map(drop).map_err(too_large)
     }
 
-    fn check_ticket_limits(&self, terms: Terms<'_>, candidate: Candidate<'_>) -> Result<(), Rejection> {
+    fn check_ticket_limits(&self, terms: ResolvedLicense<'_>, candidate: Candidate<'_>) -> Result<(), Rejection> {
         let (license, queues) = (terms.license.id, &self.sharing.queues);
         let limit = terms.plan.terms.sessions_per_holder_max.min(TICKETS_PER_HOLDER_MAX);
         let is_same_user = |no: &TicketNo| {

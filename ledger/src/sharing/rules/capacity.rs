@@ -13,7 +13,7 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::id::{HolderKey, SessionNo};
 use crate::ledger::Ledger;
 use crate::sharing::state::rulebooks::{Limit, Rulebook};
@@ -65,7 +65,7 @@ enum Seated {
 #[derive(Debug)]
 pub(crate) struct Capacity<'a> {
     pub(super) ledger: &'a Ledger,
-    pub(super) terms: Terms<'a>,
+    pub(super) terms: ResolvedLicense<'a>,
     book: &'a Rulebook,
     pub(super) held: &'a Tallies,
     seated: Seated,
@@ -110,14 +110,14 @@ impl ByCounter {
 
 impl<'a> Capacity<'a> {
     /// The license's current use. No shares are set aside yet.
-    pub(crate) fn now(ledger: &'a Ledger, terms: Terms<'a>) -> Self {
+    pub(crate) fn now(ledger: &'a Ledger, terms: ResolvedLicense<'a>) -> Self {
         let (sharing, license) = (&ledger.sharing, terms.license.id);
         let (book, held) = (sharing.rulebooks.of(license), sharing.holdings.tallies(license));
         Self::new(ledger, terms, book, held, Seated::Live)
     }
 
     /// The license's use as it would be if all ordinary sessions ended, leaving only loans and offline apps.
-    pub(crate) fn within_reach(ledger: &'a Ledger, terms: Terms<'a>) -> Self {
+    pub(crate) fn within_reach(ledger: &'a Ledger, terms: ResolvedLicense<'a>) -> Self {
         let license = terms.license.id;
         let borrowed = ledger
             .loans_of(license, None)
@@ -134,11 +134,17 @@ impl<'a> Capacity<'a> {
     }
 
     /// The license without any use, under these rules.
-    pub(crate) fn empty(ledger: &'a Ledger, terms: Terms<'a>, book: &'a Rulebook) -> Self {
+    pub(crate) fn empty(ledger: &'a Ledger, terms: ResolvedLicense<'a>, book: &'a Rulebook) -> Self {
         Self::new(ledger, terms, book, Tallies::NONE, Seated::Nobody)
     }
 
-    fn new(ledger: &'a Ledger, terms: Terms<'a>, book: &'a Rulebook, held: &'a Tallies, seated: Seated) -> Self {
+    fn new(
+        ledger: &'a Ledger,
+        terms: ResolvedLicense<'a>,
+        book: &'a Rulebook,
+        held: &'a Tallies,
+        seated: Seated,
+    ) -> Self {
         Self {
             ledger,
             terms,

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
@@ -21,7 +21,11 @@ pub(crate) const FACT_CHARS_MAX: usize = 255;
 
 impl Ledger {
     /// The demand of a request; `None` for a plain seat of a license without units, rules and tickets.
-    pub(crate) fn demand(&self, terms: Terms<'_>, request: &SeatRequest<'_>) -> Result<Option<Demand>, Rejection> {
+    pub(crate) fn demand(
+        &self,
+        terms: ResolvedLicense<'_>,
+        request: &SeatRequest<'_>,
+    ) -> Result<Option<Demand>, Rejection> {
         let (license, units) = (terms.license.id, terms.settings.units.as_ref());
         let rules = self.rules(license).map(|row| &*row.rules);
         let is_plain = units.is_none()
@@ -47,7 +51,7 @@ impl Ledger {
     /// Whether a license stores the system user even for plain seats. It does at a site, and if its plan counts seats
     /// by system user.
     pub fn keeps_system_users(&self, license: LicenseId) -> bool {
-        let keeps = |terms: Terms<'_>| {
+        let keeps = |terms: ResolvedLicense<'_>| {
             terms.activation.is_none() && (self.site().is_some() || terms.plan.terms.holder.counts_system_users())
         };
         self.supports(Feature::SystemUsers) && self.catalogue.terms(license).is_some_and(keeps)
@@ -55,7 +59,7 @@ impl Ledger {
 
     /// The charges of a request before any rule is applied. A cost of `u32::MAX` is rejected: costs and amounts both
     /// saturate at that value, so a cost that overflowed would seem to fit.
-    pub(crate) fn charges(&self, terms: Terms<'_>, named: Option<&Counts>) -> Result<Vec<Charge>, Rejection> {
+    pub(crate) fn charges(&self, terms: ResolvedLicense<'_>, named: Option<&Counts>) -> Result<Vec<Charge>, Rejection> {
         let units = terms.settings.units.as_ref();
         let mut charges = charges(units, named)?;
         if self.supports(Feature::RuleSettings) {

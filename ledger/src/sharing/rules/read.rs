@@ -1,6 +1,6 @@
 //! Reading units, rules and queues.
 
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::command::Command;
 use crate::id::{LicenseId, PlanId, SessionHash, SessionNo, TicketNo};
 use crate::ledger::Ledger;
@@ -60,7 +60,7 @@ impl Ledger {
         terms.map_or(0, |terms| self.amount_of(terms, counter))
     }
 
-    pub(crate) fn amount_of(&self, terms: Terms<'_>, counter: &Counter) -> u32 {
+    pub(crate) fn amount_of(&self, terms: ResolvedLicense<'_>, counter: &Counter) -> u32 {
         let Counter::Unit(name) = counter else {
             return terms.limit();
         };
@@ -80,7 +80,7 @@ impl Ledger {
         terms.into_iter().flat_map(|terms| self.amounts_of(terms))
     }
 
-    fn amounts_of<'a>(&'a self, terms: Terms<'a>) -> impl Iterator<Item = (Counter, u32)> {
+    fn amounts_of<'a>(&'a self, terms: ResolvedLicense<'a>) -> impl Iterator<Item = (Counter, u32)> {
         let units = terms.settings.units.iter().flat_map(|terms| terms.units.keys());
         let counters = std::iter::once(Counter::Seats).chain(units.cloned().map(Counter::Unit));
         counters.map(move |counter| {

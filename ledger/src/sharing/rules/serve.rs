@@ -9,7 +9,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use crate::actor::Actor;
-use crate::catalogue::Terms;
+use crate::catalogue::ResolvedLicense;
 use crate::catalogue::rules::usable::check_usable;
 use crate::id::{LicenseId, PlanId, TicketNo};
 use crate::ledger::Ledger;
@@ -76,7 +76,7 @@ impl Ledger {
     }
 
     /// The tickets whose turn changes.
-    fn next_turns<'a>(&'a self, terms: Terms<'a>) -> Vec<Change<'a>> {
+    fn next_turns<'a>(&'a self, terms: ResolvedLicense<'a>) -> Vec<Change<'a>> {
         let license = terms.license.id;
         let (mut capacity, kept) = self.kept_shares(terms);
         let empty = LazyCell::new(|| Capacity::empty(self, terms, self.sharing.rulebooks.of(license)));
@@ -129,7 +129,7 @@ impl Ledger {
 
     /// Sets aside the shares of the ready tickets that still fit, in queue order. Returns the resulting capacity and
     /// these tickets. After a reduction, the last ready tickets may have to wait again.
-    fn kept_shares<'a>(&'a self, terms: Terms<'a>) -> (Capacity<'a>, BTreeSet<TicketNo>) {
+    fn kept_shares<'a>(&'a self, terms: ResolvedLicense<'a>) -> (Capacity<'a>, BTreeSet<TicketNo>) {
         let (mut capacity, mut kept) = (Capacity::now(self, terms), BTreeSet::new());
         for ticket in self.sharing.queues.ready(terms.license.id) {
             if capacity.check(ticket.into(), None).is_ok() && self.check_ticket_seat(terms, &capacity, ticket).is_ok() {
@@ -141,7 +141,12 @@ impl Ledger {
     }
 
     /// The checks of a plain seat, for a ticket.
-    fn check_ticket_seat(&self, terms: Terms<'_>, capacity: &Capacity<'_>, ticket: &Ticket) -> Result<(), Rejection> {
+    fn check_ticket_seat(
+        &self,
+        terms: ResolvedLicense<'_>,
+        capacity: &Capacity<'_>,
+        ticket: &Ticket,
+    ) -> Result<(), Rejection> {
         self.check_seat(terms, self.claim_of(ticket), false)?;
         capacity.check_seats_left(ticket.holder)
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::actor::Actor;
-use crate::catalogue::{LicenseSetting, LicenseStatus, Terms};
+use crate::catalogue::{LicenseSetting, LicenseStatus, ResolvedLicense};
 use crate::command::{AtSite, Command};
 use crate::id::{LicenseId, PlanId};
 use crate::ledger::Ledger;
@@ -20,7 +20,7 @@ use crate::version::Feature;
 impl Ledger {
     /// The amount of a unit that the grant leaves after the current use of the allotment's other pools. Checking each
     /// pool's amount is not enough, because a pool that was reduced or revoked keeps its sessions.
-    pub(crate) fn left_by_other_pools(&self, terms: Terms<'_>, counter: &Counter) -> Option<u32> {
+    pub(crate) fn left_by_other_pools(&self, terms: ResolvedLicense<'_>, counter: &Counter) -> Option<u32> {
         let Counter::Unit(unit) = counter else { return None };
         let (own, allotment) = (terms.license.id, self.site()?.allotment_of(terms.license.id)?);
         let others = allotment.sum(|pool| {

@@ -10,7 +10,7 @@ use super::hold::{AMOUNT_MAX, Call, Fate, Hold, QUIET_SECONDS, Verdict};
 use crate::digest::{chance, random};
 use crate::error::Error;
 use crate::files::{HoldFile, HoldFiles};
-use crate::protocol::{Terms, backoff};
+use crate::protocol::{SignedTerms, backoff};
 
 /// A hold that holds something is reported at least this often, so that it does not reach its deadline.
 const RENEW_SECONDS: f64 = 86_400.0;
@@ -111,7 +111,7 @@ impl Account {
     }
 
     /// Reads the claim `unl`. A balance, also a stored one, overrules all but a later token or permit.
-    pub(super) fn read_claim(&mut self, terms: &Terms<'_>) {
+    pub(super) fn read_claim(&mut self, terms: &SignedTerms<'_>) {
         let token = (terms.seq, terms.issued_at);
         if self.claim.is_none_or(|(last, _)| last != token) {
             let (is_claimed, record) = (terms.unlimited_meters.contains(&self.name), &self.slots[0].hold.record);

@@ -32,7 +32,7 @@ use crate::files::HoldFiles;
 use crate::machine::Grade;
 use crate::options::{Options, Role};
 use crate::progress::{Progress, Shared};
-use crate::protocol::{Standing, Terms};
+use crate::protocol::{SignedTerms, Standing};
 use crate::seat::Seat;
 use crate::settings::Settings;
 use crate::system;
@@ -234,7 +234,7 @@ impl Meters {
         if self.takes_offline {
             self.other_holds.prepare(&standing);
         }
-        let Some(terms) = Terms::of(&standing).filter(|terms| !terms.display.meters.is_empty()) else {
+        let Some(terms) = SignedTerms::of(&standing).filter(|terms| !terms.display.meters.is_empty()) else {
             return;
         };
         let (mut state, now) = (self.state(), self.now());
@@ -309,7 +309,7 @@ impl Meters {
     }
 
     fn take(self: &Arc<Self>, name: &str, standing: &Standing, take: Take) -> Result<Taken, Error> {
-        let terms = Terms::of(standing).ok_or_else(Error::released)?;
+        let terms = SignedTerms::of(standing).ok_or_else(Error::released)?;
         let (mut state, now) = (self.state(), self.now());
         let account = self.account(&mut state, name, &terms)?;
         if let Some(taken) = account.take(take, false, now) {
@@ -321,7 +321,11 @@ impl Meters {
 
     fn read(self: &Arc<Self>, name: &str, standing: &Standing) -> Result<Balance, Error> {
         let mut state = self.state();
-        self.account(&mut state, name, &Terms::of(standing).ok_or_else(Error::released)?)?;
+        self.account(
+            &mut state,
+            name,
+            &SignedTerms::of(standing).ok_or_else(Error::released)?,
+        )?;
         self.wait(state, name, |account, waiter| account.readers.push(waiter))
     }
 
@@ -362,7 +366,7 @@ impl Meters {
         self: &Arc<Self>,
         state: &'a mut State,
         name: &str,
-        terms: &Terms<'_>,
+        terms: &SignedTerms<'_>,
     ) -> Result<&'a mut Account, Error> {
         if state.stage != Stage::Open {
             return Err(Error::released());
@@ -386,7 +390,7 @@ impl Meters {
         Ok(account)
     }
 
-    fn files(&self, name: &str, terms: &Terms<'_>) -> HoldFiles {
+    fn files(&self, name: &str, terms: &SignedTerms<'_>) -> HoldFiles {
         HoldFiles::new(
             self.settings.state_dir().as_deref(),
             terms.names[0],

@@ -9,7 +9,7 @@ use super::leftovers::Leftovers;
 use crate::allowance::{BORROWED, Verifier};
 use crate::clock::seconds;
 use crate::files::{MeteredLicense, MeteredLicenses};
-use crate::protocol::{Phase, Standing, Terms};
+use crate::protocol::{Phase, SignedTerms, Standing};
 use crate::settings::Settings;
 use crate::system;
 
@@ -55,7 +55,7 @@ impl OtherHolds {
     pub(super) fn prepare(self: &Arc<Self>, standing: &Standing) {
         let token = standing.token.as_ref().map(|token| &token.allowance);
         let is_held = standing.phase == Phase::Holding && token.is_none_or(|it| it.signed.session_id != BORROWED);
-        let Some(terms) = Terms::of(standing).filter(|_| is_held) else {
+        let Some(terms) = SignedTerms::of(standing).filter(|_| is_held) else {
             return;
         };
         let due = Due {

@@ -8,7 +8,7 @@ use super::{HighWaterMark, Standing};
 use crate::allowance::Display;
 
 /// What a session token and a permit have in common.
-pub(crate) struct Terms<'a> {
+pub(crate) struct SignedTerms<'a> {
     /// The license, the customer, the product and the plan.
     pub(crate) names: [&'a str; 4],
     pub(crate) cluster: &'a str,
@@ -26,7 +26,7 @@ pub(crate) struct Terms<'a> {
     pub(crate) offline_until: f64,
 }
 
-impl<'a> Terms<'a> {
+impl<'a> SignedTerms<'a> {
     pub(crate) fn of(standing: &'a Standing) -> Option<Self> {
         if let Some(held) = &standing.permit {
             let (permit, claims) = (&held.permit, &held.permit.claims);
@@ -87,13 +87,13 @@ pub(crate) struct Included {
 
 impl Included {
     pub(crate) fn of(standing: &Standing) -> Option<Self> {
-        let Terms {
+        let SignedTerms {
             names: [.., plan],
             entitlements,
             dates,
             display,
             ..
-        } = Terms::of(standing)?;
+        } = SignedTerms::of(standing)?;
         Some(Self {
             plan: plan.to_owned(),
             entitlements: entitlements.clone(),

@@ -17,7 +17,7 @@ mod standing;
 mod traces;
 mod waiting;
 
-pub(crate) use granted::{Included, Terms};
+pub(crate) use granted::{Included, SignedTerms};
 pub(crate) use high_water_mark::{HighWaterMark, Jump};
 pub(crate) use messages::{Action, Call, Deleted, Ending, HeldLoan, Kept, Missed, Outcome, Queued, Request};
 use rounds::Rounds;

@@ -29,7 +29,7 @@ const OWN_COMPUTERS_MAX: u32 = 5;
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Batch {
     pub(super) name: String,
-    pub(super) terms: Terms,
+    pub(super) terms: BatchTerms,
     pub(super) created_at: At,
     /// While this is set, missing licenses are not created.
     #[serde(default)]
@@ -38,7 +38,7 @@ pub(super) struct Batch {
 
 /// What the creator of a batch has chosen.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Terms {
+pub(super) struct BatchTerms {
     pub(super) plan: PlanId,
     pub(super) customer: CustomerId,
     pub(super) count: u32,

@@ -29,7 +29,7 @@ use usher_licenses::licenses::dates::{TERM_SECONDS_MAX, TermFrom};
 use usher_node::documents::{self, Transaction};
 use utoipa::ToSchema;
 
-use super::batch::{Batch, Counts, Terms, is_personal};
+use super::batch::{Batch, BatchTerms, Counts, is_personal};
 use crate::api::state::BillingApi;
 use crate::api::{require_sellable, within};
 use crate::key;
@@ -75,7 +75,7 @@ pub(crate) struct NewBatch {
 }
 
 impl NewBatch {
-    fn terms(&self, ledger: &Ledger) -> Result<Terms, ApiError> {
+    fn terms(&self, ledger: &Ledger) -> Result<BatchTerms, ApiError> {
         let plan = plan_of_request(ledger, &self.plan)?;
         let customer = customer_id(ledger, &self.customer);
         let check = |field, given: Option<u32>, max| given.map(|it| within(field, it, 1, max)).transpose();
@@ -86,7 +86,7 @@ impl NewBatch {
             return Err(ApiError::field("term_seconds", "give 1 second to 100 years"));
         }
         let seats = check("seats", self.seats, LICENSE_SEATS_MAX)?;
-        Ok(Terms {
+        Ok(BatchTerms {
             plan,
             customer: customer.ok_or_else(|| ApiError::field("customer", "no customer has this id or reference"))?,
             count: within("count", self.count, 1, COUNT_MAX)?,

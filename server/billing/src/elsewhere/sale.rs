@@ -52,7 +52,7 @@ pub struct Sold {
     pub name: Option<Arc<str>>,
     /// The shop's own key.
     pub key: Option<LicenseKey>,
-    pub terms: Terms,
+    pub terms: StatedTerms,
     /// When the periods of meters begin.
     pub periods_from: Option<At>,
 }
@@ -69,7 +69,7 @@ impl Sold {
 
 /// The stated terms of a license. A missing value is the default of a new license.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Terms {
+pub struct StatedTerms {
     pub plan: PlanId,
     pub seats: Option<u32>,
     pub expires_at: Option<At>,
@@ -83,7 +83,7 @@ pub struct Record {
     pub as_of: At,
     pub has_ended: bool,
     /// The terms that the license has got; `None` until it exists.
-    terms: Option<Terms>,
+    terms: Option<StatedTerms>,
     key: Option<SecretHash>,
     /// The latest stated start of periods.
     periods_from: Option<At>,
@@ -103,7 +103,7 @@ impl Document for Record {
 
 impl Record {
     fn is_renewed_by(&self, sold: &Sold) -> bool {
-        let end = |terms: Terms| terms.expires_at.unwrap_or(ENDLESS);
+        let end = |terms: StatedTerms| terms.expires_at.unwrap_or(ENDLESS);
         self.terms.is_some_and(|terms| end(sold.terms) > end(terms))
     }
 }
@@ -280,7 +280,7 @@ impl Step<'_> {
         }
         let key = self.checked_key(sold, license.id)?;
         let key = key.filter(|(hash, _)| Some(*hash) != self.record.key);
-        let with_old_end = Terms {
+        let with_old_end = StatedTerms {
             expires_at: old.expires_at,
             ..new
         };
@@ -304,7 +304,13 @@ impl Step<'_> {
         Ok(None)
     }
 
-    fn change_terms(&mut self, license: &License, old: Terms, new: Terms, key: Option<(SecretHash, Arc<str>)>) {
+    fn change_terms(
+        &mut self,
+        license: &License,
+        old: StatedTerms,
+        new: StatedTerms,
+        key: Option<(SecretHash, Arc<str>)>,
+    ) {
         let ledger = self.ledger;
         let [stated_before, stated] = [old, new].map(|terms| terms.seat_count(ledger));
         let (before, after) = self.move_base(license, old, new).unwrap_or((stated_before, stated));
@@ -331,7 +337,7 @@ impl Step<'_> {
 
     /// Makes the purchases in the portal, their prices and their refunds build on the shop's new terms. Returns the
     /// seats that the shop and these purchases give together, before and after.
-    fn move_base(&mut self, license: &License, old: Terms, new: Terms) -> Option<(u32, u32)> {
+    fn move_base(&mut self, license: &License, old: StatedTerms, new: StatedTerms) -> Option<(u32, u32)> {
         let ledger = self.ledger;
         let mut stored = Sale::of(ledger, license.id)?;
         let sale = &mut stored.value;
@@ -442,7 +448,7 @@ impl Step<'_> {
     }
 }
 
-impl Terms {
+impl StatedTerms {
     fn seat_count(self, ledger: &Ledger) -> u32 {
         let of_plan = || Some(ledger.plan(self.plan)?.terms.seats);
         self.seats.or_else(of_plan).unwrap_or_default()

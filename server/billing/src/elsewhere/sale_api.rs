@@ -27,7 +27,7 @@ use usher_node::documents::Transaction;
 use usher_people::sign_up::unopened::is_unopened;
 use utoipa::ToSchema;
 
-use super::sale::{Sold, Statement, Terms, follows};
+use super::sale::{Sold, StatedTerms, Statement, follows};
 use crate::api::guest_address::move_seat;
 use crate::api::state::BillingApi;
 use crate::api::within;
@@ -118,7 +118,7 @@ impl SaleStatement {
             name: self.name.map(Into::into),
             key: self.license_key.map(|KeyText(key)| key),
             periods_from,
-            terms: Terms {
+            terms: StatedTerms {
                 plan,
                 seats: self
                     .seats

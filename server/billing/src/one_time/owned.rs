@@ -11,7 +11,7 @@ use super::upgrades::Chain;
 use crate::days;
 use crate::record::{Base, Sale};
 use crate::settings::{OnDispute, OnRefund};
-use crate::terms::{ENDLESS, LICENSE_SEATS_MAX, Terms};
+use crate::terms::{ENDLESS, LICENSE_SEATS_MAX, PaidTerms};
 use crate::wanted::Block;
 
 /// Returns the end of updates after a renewal. The new period starts at the old end or at the payment, whichever is
@@ -123,7 +123,7 @@ impl Coverage {
 
 /// Calculates the terms of a license. `additions` are its payments for seats, updates or upgrades. `ledger` is read
 /// only for the packs of older orders that do not state them.
-pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], on_dispute: OnDispute) -> Terms {
+pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], on_dispute: OnDispute) -> PaidTerms {
     let (mut terms, purchase) = match origin {
         Origin::Purchase(purchase) => (of_purchase(purchase), Some(purchase)),
         Origin::Base(customer, base) => (of_base(customer, base), None),
@@ -158,7 +158,7 @@ pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], 
         .chain(purchase)
         .any(|payment| payment.state == PaymentState::Disputed);
     let suspension = (is_disputed && on_dispute == OnDispute::Suspend).then_some(Block::Disputed);
-    Terms {
+    PaidTerms {
         plan: before.or(upgraded).unwrap_or(terms.plan),
         seats: terms.seats.clamp(1, LICENSE_SEATS_MAX),
         block: terms.block.or(suspension),
@@ -177,9 +177,9 @@ pub(super) fn upgrade_seats(ledger: &Ledger, origin: Origin<'_>, additions: &[Pa
     upgrades.map(|upgrade| (upgrade.clone(), seats(upgrade))).collect()
 }
 
-fn of_purchase(purchase: &Payment) -> Terms {
+fn of_purchase(purchase: &Payment) -> PaidTerms {
     let order = &purchase.order;
-    Terms {
+    PaidTerms {
         customer: order.customer,
         plan: order.plan,
         seats: order.seats,
@@ -195,8 +195,8 @@ fn of_purchase(purchase: &Payment) -> Terms {
 
 /// Returns the terms of a license that was not bought through usher. Its sale also starts with the end `ENDLESS`, so
 /// billing sees no difference and never changes the license's real end.
-const fn of_base(customer: CustomerId, base: Base) -> Terms {
-    Terms {
+const fn of_base(customer: CustomerId, base: Base) -> PaidTerms {
+    PaidTerms {
         customer,
         plan: base.plan,
         seats: base.seats,

@@ -21,7 +21,7 @@ use crate::history::Fact;
 use crate::reconcile::Step;
 use crate::record::{Base, LicenseSource, Record, Sale};
 use crate::settings::Policy;
-use crate::terms::{ENDLESS, Terms, can_continue, is_sellable, next_change, seats_of};
+use crate::terms::{ENDLESS, PaidTerms, can_continue, is_sellable, next_change, seats_of};
 use crate::{key, notices};
 
 /// One reconciliation of a payment.
@@ -233,7 +233,7 @@ fn report(
     transaction: &mut Transaction,
     sale: &Sale,
     payment: &Payment,
-    terms: Terms,
+    terms: PaidTerms,
 ) {
     let is_purchase = sale.purchase.as_ref() == Some(&payment.id);
     let is_payers = ledger.is_license_of(payment.order.customer, sale.license);

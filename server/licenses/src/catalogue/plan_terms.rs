@@ -93,7 +93,8 @@ impl From<OfflineModeName> for OfflineMode {
 
 /// The terms of a plan.
 #[derive(Debug, Serialize, ToSchema)]
-pub struct Terms {
+#[schema(as = Terms)]
+pub struct PlanTermsView {
     /// Seats of a license that does not set its own number.
     pub seats: u32,
     /// Seats that may be used in addition to the license's seats.
@@ -117,7 +118,7 @@ pub struct Terms {
     pub entitlements: EntitlementsBody,
 }
 
-impl Terms {
+impl PlanTermsView {
     pub fn of(terms: &PlanTerms) -> Self {
         Self {
             seats: terms.seats,

@@ -37,7 +37,7 @@ use super::entitlements::{EntitlementsBody, check_field};
 use super::plan_conflicts::Given;
 use super::plan_fields::{PlanFields, ShownSettings};
 use super::plan_lookup::named;
-use super::plan_terms::{Holder, OfflineModeName, Terms};
+use super::plan_terms::{Holder, OfflineModeName, PlanTermsView};
 use super::plan_units::{ByName, NewCountedFeature, PlanUnit, UnitsChange};
 use super::products::product_id;
 use super::seat_kind::SeatKind;
@@ -77,7 +77,7 @@ pub(crate) struct Plan {
     #[schema(required = false)]
     site_notices: Vec<String>,
     #[serde(flatten)]
-    terms: Terms,
+    terms: PlanTermsView,
     #[serde(flatten)]
     settings: ShownSettings,
     /// The longest loan in days, from the entitlement `usher.borrow_days`; 0 if seats cannot be borrowed.
@@ -105,7 +105,7 @@ impl Plan {
                 .map_or_default(|product| product.code.to_string()),
             code: plan.code.to_string(),
             name: plan.name.to_string(),
-            terms: Terms::of(&plan.terms),
+            terms: PlanTermsView::of(&plan.terms),
             settings: ShownSettings::of(ledger.plan_settings(plan.id)),
             borrow_days: days_max(&plan.terms.entitlements),
             created_at: Timestamp(plan.created_at),

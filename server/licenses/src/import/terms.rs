@@ -19,7 +19,7 @@ use crate::catalogue::entitlements::{EntitlementsBody, check_reserved};
 
 pub(super) const DAY: Span = Span::from_secs(86_400);
 
-/// The fields of [`Terms`], except the status.
+/// The fields of [`RowTerms`], except the status.
 pub(super) const TERMS: [Field; 11] = [
     Field::Key,
     Field::Seats,
@@ -36,11 +36,11 @@ pub(super) const TERMS: [Field; 11] = [
 
 /// The values of a license in a row. For an empty cell, a new license gets the default, and a stored license keeps its
 /// value.
-pub(super) struct Terms {
+pub(super) struct RowTerms {
     /// The key that the customer has from another system.
     pub(super) key: Option<LicenseKey>,
     pub(super) seats: Edit<u32>,
-    /// The quantity that was bought, in a row without seats. [`Terms::fit`] converts it to seats.
+    /// The quantity that was bought, in a row without seats. [`RowTerms::fit`] converts it to seats.
     quantity: Option<u32>,
     pub(super) entitlements: Option<EntitlementsBody>,
     pub(super) starts: Option<At>,
@@ -78,12 +78,12 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads the terms of a row. Cells with a problem count as empty.
-    pub(super) fn read(&self, row: Row<'_>) -> Terms {
+    pub(super) fn read(&self, row: Row<'_>) -> RowTerms {
         let start = self.calendar.read(row, Field::Starts);
         let rank = row.sheet.heading(Field::Starts).and_then(meaning);
         let (seats, is_start_from_now) = (self.seats(row), matches!(start, Some(When::FromNow(_))));
         let status = self.status.read(row);
-        let mut terms = Terms {
+        let mut terms = RowTerms {
             key: key::read(row),
             quantity: match seats {
                 Edit::Set(quantity) if seats_field(row) == Field::Quantity => Some(quantity),
@@ -161,7 +161,7 @@ impl<'a> Reader<'a> {
         seats.unwrap_or_default()
     }
 
-    fn add_term(&self, row: Row<'_>, terms: &mut Terms) {
+    fn add_term(&self, row: Row<'_>, terms: &mut RowTerms) {
         if matches!(terms.ends, Some(When::FromNow(_))) && terms.starts.is_some() {
             row.note(
                 "A duration in the column `Ends` counts from now. To count it from the start, put it in a column \
@@ -201,7 +201,7 @@ impl<'a> Reader<'a> {
     /// Checks that the dates agree with the status. usher derives the status from the dates, so a row with the status
     /// "expired" must not get dates that make it active. The reverse is allowed, because a date may have passed since
     /// the table was saved.
-    fn check_dates(&self, row: Row<'_>, terms: &mut Terms) {
+    fn check_dates(&self, row: Row<'_>, terms: &mut RowTerms) {
         let (now, mut end) = (self.calendar.now, terms.ends.and_then(When::at));
         // Shops let a key expire without changing its end, for example when its subscription stops.
         let may_lack_end = row.sheet.columns.shop.is_known() || (terms.ends.is_none() && !row.sheet.has(Field::Ends));
@@ -240,7 +240,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-impl Terms {
+impl RowTerms {
     /// The fields whose dates are counted from today.
     pub(super) fn counted_from_today(&self) -> impl Iterator<Item = Field> {
         let is_from_now = |when| matches!(when, Some(When::FromNow(_)));

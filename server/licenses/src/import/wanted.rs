@@ -18,7 +18,7 @@ use super::report::ImportOption;
 use super::sheet::Row;
 use super::shops::Status;
 use super::status;
-use super::terms::{Reader, TERMS, Terms};
+use super::terms::{Reader, RowTerms, TERMS};
 
 /// What distinguishes the licenses of one customer and plan.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -39,7 +39,7 @@ pub(super) struct License<'a> {
     pub(super) name: LicenseName,
     /// The stored license with the row's id or key, and the column that found it.
     pub(super) found: Option<(LicenseId, Field)>,
-    pub(super) terms: Terms,
+    pub(super) terms: RowTerms,
     /// The day of the license's latest purchase, in a table with a row for each payment.
     bought_at: Option<At>,
     /// The addresses of the people who get a seat, with their rows.
@@ -98,7 +98,7 @@ impl<'a> Wanted<'a> {
         plans: &mut PlanCache<'a>,
         row: Row<'a>,
         said: Said,
-        mut terms: Terms,
+        mut terms: RowTerms,
     ) -> Option<License<'a>> {
         let api = context.api;
         // Ids of other systems mean nothing here.

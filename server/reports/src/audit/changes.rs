@@ -19,7 +19,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::entitlements::EntitlementsBody;
 use usher_licenses::catalogue::plan_fields::ShownSettings;
-use usher_licenses::catalogue::plan_terms::Terms;
+use usher_licenses::catalogue::plan_terms::PlanTermsView;
 use usher_licenses::catalogue::seat_kind::ActivationSettings;
 use usher_licenses::licenses::view::ExtraSeats;
 use utoipa::ToSchema;
@@ -70,7 +70,7 @@ fn fields(command: &Command) -> Map<String, Value> {
             ("renewal_url", Some(text(create.renewal_url.as_ref()))),
         ],
         Command::CreatePlan(create) => {
-            let mut fields = object(&Terms::of(&create.terms));
+            let mut fields = object(&PlanTermsView::of(&create.terms));
             fields.insert("name".to_owned(), json!(&*create.name));
             return fields;
         }
@@ -110,7 +110,10 @@ fn edited_fields(command: &Command) -> Map<String, Value> {
             ("renewal_url", update.renewal_url.as_ref().map(|it| text(it.as_ref()))),
         ],
         Command::UpdatePlan(update) => {
-            let mut fields = update.terms.as_ref().map_or_default(|terms| object(&Terms::of(terms)));
+            let mut fields = update
+                .terms
+                .as_ref()
+                .map_or_default(|terms| object(&PlanTermsView::of(terms)));
             fields.extend(update.name.as_deref().map(|name| ("name".to_owned(), json!(name))));
             return fields;
         }
