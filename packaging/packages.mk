@@ -28,7 +28,7 @@ version-check: ## Check that all places have the same version
 
 deny: conda/linters ## Check the licenses and sources of all Rust dependencies
 	for workspace in . sdk; do \
-		$(LINTERS)/cargo-deny --locked --manifest-path $$workspace/Cargo.toml --workspace check --config deny.toml licenses sources; done
+		$(LINTERS)/cargo-deny --locked --manifest-path $$workspace/Cargo.toml --workspace check --config .config/deny.toml licenses sources; done
 
 audit: conda/linters node ## Look up known vulnerabilities in the dependencies from cargo, npm and pip; needs the internet
 	@scripts/venv.sh $(VENV)/audit pip-audit==2.10.1

@@ -10,8 +10,8 @@ look_up() {
 }
 
 echo "This asks the advisory databases of Rust, npm and PyPI, so it needs the internet."
-look_up "the server" cargo-deny --locked --workspace check --config deny.toml advisories
-look_up "the Rust clients" cargo-deny --locked --manifest-path sdk/Cargo.toml --workspace check --config deny.toml advisories
+look_up "the server" cargo-deny --locked --workspace check --config .config/deny.toml advisories
+look_up "the Rust clients" cargo-deny --locked --manifest-path sdk/Cargo.toml --workspace check --config .config/deny.toml advisories
 look_up "the console" npm audit --package-lock-only --prefix web-ui
 look_up "the Node.js SDK" npm audit --package-lock-only --prefix sdk/node
 look_up "the Python SDK" pip-audit --progress-spinner off sdk/python

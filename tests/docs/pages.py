@@ -8,7 +8,7 @@ from usher_kit.manual import read
 FIRST = ["README.md", "docs/operate/operations.md", "docs/operate/install.md", "docs/manage/units.md"]
 FILES = {
     str(file.relative_to(REPOSITORY))
-    for pattern in ("*.md", "docs/**/*.md", "sdk/*/README.md")
+    for pattern in ("*.md", ".github/*.md", "docs/**/*.md", "sdk/*/README.md")
     for file in REPOSITORY.glob(pattern)
 }
 PAGES = [read(file) for file in FIRST + sorted(FILES.difference(FIRST))]

@@ -85,7 +85,7 @@ POOL_PAGES = ("units", "queue", "rules", "schedulers")
 # Each rule has a page, a language, the beginning of a code block, and how to run that block. The first match applies.
 RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
     ("README.md", "sh", "make demo", Elsewhere("`make test` runs it")),
-    ("CONTRIBUTING.md", "sh", "make test", Elsewhere("it runs this check")),
+    (".github/CONTRIBUTING.md", "sh", "make test", Elsewhere("it runs this check")),
     ("README.md", "sh", "target/demo/usher", lambda reader: partial(introduce, reader.machine("newcomer"))),
     ("docs/start/tutorial.md", "*", "", Elsewhere("test_tutorial.py follows it")),
     ("docs/start/sell-your-app.md", "*", "", Elsewhere("`make one-server-test` follows it")),
