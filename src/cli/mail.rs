@@ -19,6 +19,7 @@ use super::poll::wait_while;
 use super::request_body::{clear, set};
 use super::resource::Kind;
 use super::secret::{Secret, as_given};
+use super::text_file::TextFile;
 use crate::client::Client;
 use crate::client::api::{self, Mail, MailSettings, MailTemplate, SignInLinkOptions};
 
@@ -203,6 +204,7 @@ struct OAuth {
 }
 
 #[derive(Debug, Args)]
+#[command(mut_arg("encoding", |flag| flag.requires("body_file")))]
 struct Template {
     /// The kind of mail, from `usher mail templates`
     kind: String,
@@ -214,6 +216,9 @@ struct Template {
     /// A file with the new text
     #[arg(long, value_name = "FILE", value_parser = parse::path())]
     body_file: Option<PathBuf>,
+
+    #[command(flatten)]
+    text: TextFile,
 
     /// Restore the default wording
     #[arg(long, conflicts_with_all = ["subject", "body_file"])]
@@ -408,7 +413,8 @@ impl Template {
     async fn run(self, client: &Client, output: Output) -> Answered {
         let mut body = json!({});
         set(&mut body, "subject", self.subject);
-        set(&mut body, "body", content("--body-file", self.body_file.as_deref())?);
+        let text = self.body_file.map(|file| self.text.read("--body-file", &file));
+        set(&mut body, "body", text.transpose()?);
         set(
             &mut body,
             "enabled",

@@ -65,6 +65,7 @@ mod session;
 mod setup;
 pub(crate) mod status;
 mod support_bundle;
+mod text_file;
 mod token;
 mod unit_flags;
 mod variables;

@@ -294,7 +294,7 @@ pub(super) fn standard_input() -> anyhow::Result<Zeroizing<String>> {
         .take(INPUT_BYTES_MAX)
         .read_to_end(&mut bytes)
         .context("standard input")?;
-    pasted::decode(&bytes).map_err(|fault| anyhow!("standard input {fault}"))
+    pasted::decode(&bytes, None).map_err(|fault| anyhow!("standard input {fault}"))
 }
 
 fn find(given: &str) -> anyhow::Result<Found> {

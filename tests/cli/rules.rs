@@ -19,6 +19,65 @@ fn assert_has(text: &str, parts: &[&str]) {
 }
 
 #[test]
+fn a_file_in_a_windows_code_page_is_read_only_in_the_encoding_that_the_user_names() {
+    let ((dev, id), folder) = (start(), directory());
+    let file = folder.path().join("vendor.opt");
+    let import = format!(
+        "license rules import {id} {} --yes --seats-feature studio",
+        shown(&file)
+    );
+    let saved = || dev.usher(&format!("license rules list {id} -o json")).json();
+    for (bytes, encoding, number, name) in [
+        (&b"\xe8\xe2\xe0\xed"[..], "windows-1251", "3\n", "иван"),
+        (b"milo\x9a", "windows-1252", "1\n", "miloš"),
+    ] {
+        std::fs::write(
+            &file,
+            [b"GROUP team ", bytes, b" ann\r\nINCLUDE studio GROUP team\r\n"].concat(),
+        )
+        .unwrap();
+        let before = saved();
+        let refused = dev.usher(&import).expect_code(1).err;
+        assert_has(&refused, &["vendor.opt is not saved as UTF-8", "--encoding"]);
+        assert_eq!(saved(), before);
+
+        dev.usher(&format!("{import} --encoding {encoding}")).expect_code(0);
+        let groups = saved()["groups"].clone();
+        assert_has(&groups.to_string(), &[&format!("\"{name}\""), "\"ann\""]);
+
+        let asked = at_terminal(&dev.command(&import), number).expect_code(0).out;
+        assert_has(
+            &asked,
+            &[
+                &format!("({encoding}): {name}"),
+                &format!("Next time, --encoding {encoding}"),
+            ],
+        );
+        assert_eq!(saved()["groups"], groups);
+    }
+}
+
+#[test]
+fn rules_in_json_and_the_text_of_a_mail_take_an_encoding_too() {
+    let ((dev, id), folder) = (start(), directory());
+    let file = folder.path().join("text");
+    let rules = b"{\"rules\": [{\"effect\": \"deny\", \"match\": {\"system_users\": [\"milo\x9a\"]}}]}";
+    let kinds = dev.usher("mail templates -o json").json();
+    let kind = kinds["items"][0]["kind"].as_str().unwrap();
+    let mail = [b"milo\x9a\n", kinds["items"][0]["body"].as_str().unwrap().as_bytes()].concat();
+    for (command, bytes) in [
+        (format!("license rules set {id} --file"), &rules[..]),
+        (format!("mail template {kind} --body-file"), &mail),
+    ] {
+        std::fs::write(&file, bytes).unwrap();
+        let command = format!("{command} {}", shown(&file));
+        assert_has(&dev.usher(&command).expect_code(1).err, &["--encoding"]);
+        let saved = dev.usher(&format!("{command} --encoding windows-1252"));
+        assert_has(&saved.expect_code(0).out, &["miloš"]);
+    }
+}
+
+#[test]
 fn the_feature_for_the_seats_is_named_and_can_be_chosen() {
     let ((dev, id), folder) = (start(), directory());
     let file = folder.path().join("vendor.opt");

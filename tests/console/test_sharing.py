@@ -104,6 +104,23 @@ def test_an_admin_imports_an_options_file_for_a_license_with_many_units(server, 
     tab.refresh_until_visible(tab.page.get_by_role("region", name="kit.499").get_by_text("2 reserved"))
 
 
+def test_an_options_file_in_a_windows_code_page_asks_for_its_encoding(server, tab):
+    license = server.sell("Mesher", "Acme", seats=9)
+    options = "GROUP team иван ann\r\nINCLUDE mesher GROUP team\r\n".encode("windows-1251")
+    open_as_team_admin(server, tab, license)
+
+    tab.button("Import").click()
+    file = {"name": "vendor.opt", "mimeType": "text/plain", "buffer": options}
+    tab.dialog.locator("input[type=file]").set_input_files(file)
+    tab.dialog.get_by_text("The file is not saved as UTF-8").wait_for()
+    tab.dialog.get_by_label("Encoding").select_option("windows-1251")
+    tab.dialog.get_by_text("and 1 group replace").wait_for()
+    tab.confirm("Replace the rules")
+
+    [group] = server.must("GET", f"/licenses/{license['id']}/rules")["groups"]
+    assert "иван" in str(group)
+
+
 def test_an_options_file_with_two_features_asks_which_one_is_the_seats(server, tab):
     license = server.sell("Studio", "Acme", seats=9)
     rules = f"/licenses/{license['id']}/rules"

@@ -34,11 +34,11 @@ pub enum Fault {
     /// The file has a legacy encoding.
     #[error("is not saved as UTF-8; open it in an editor and save it as UTF-8")]
     NotUtf8,
-    /// The file's encoding is known, but a part of it is damaged.
-    #[error("is saved as {0}, and a part of it is damaged; save it as UTF-8")]
+    /// The file is not valid in the encoding that its byte order mark or the user names.
+    #[error("is not valid {0}: it is damaged, or has another encoding; save it as UTF-8")]
     Damaged(&'static str),
-    /// The file is not text.
-    #[error("is not a text file")]
+    /// The file contains a zero byte.
+    #[error("is not a text file, or is UTF-32, or UTF-16 without a byte order mark; save it as UTF-8")]
     Binary,
     /// A license key has fewer or more characters than usher's keys.
     #[error(

@@ -1,4 +1,4 @@
-//! Reads text files in the encodings that editors use.
+//! Reads text files.
 
 use std::fs::File;
 use std::io::{self, BufRead, Read};
@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use zeroize::Zeroizing;
 
+use super::encoding::decode;
 use super::fault::Fault;
 
 /// The maximum size of a file.
@@ -41,13 +42,13 @@ impl FileError {
     }
 }
 
-/// Reads a text file.
+/// Reads a text file that is UTF-8 or has a byte order mark.
 ///
 /// # Errors
 ///
 /// Why it cannot be read; the message begins with the file's path.
 pub fn read_file(path: &Path) -> Result<Zeroizing<String>, FileError> {
-    decode(&read_bytes(path)?).map_err(|fault| FileError::content(path, fault))
+    decode(&read_bytes(path)?, None).map_err(|fault| FileError::content(path, fault))
 }
 
 /// Reads a line that may be a secret, with its line break.
@@ -65,7 +66,12 @@ pub fn read_line(input: impl BufRead) -> io::Result<Zeroizing<String>> {
     Ok(line)
 }
 
-pub(crate) fn read_bytes(path: &Path) -> Result<Zeroizing<Vec<u8>>, FileError> {
+/// Reads a file of up to [`FILE_BYTES_MAX`] bytes.
+///
+/// # Errors
+///
+/// Why it cannot be read; the message begins with the file's path.
+pub fn read_bytes(path: &Path) -> Result<Zeroizing<Vec<u8>>, FileError> {
     let mut bytes = Zeroizing::new(Vec::new());
     let read = File::open(path).and_then(|file| {
         // Allocate the whole size at once, so that no copy of a secret remains in a smaller buffer.
@@ -84,88 +90,6 @@ pub(crate) fn read_bytes(path: &Path) -> Result<Zeroizing<Vec<u8>>, FileError> {
         }
         Ok(_) => Ok(bytes),
     }
-}
-
-/// Decodes a text file: UTF-8, or UTF-16 and UTF-32 as Windows editors save them.
-///
-/// # Errors
-///
-/// The fault, if it is not text in one of these encodings.
-pub fn decode(bytes: &[u8]) -> Result<Zeroizing<String>, Fault> {
-    let (encoding, content) = encoding(bytes);
-    let units = |width: usize, order: Order| {
-        let whole = content.len().is_multiple_of(width);
-        let one = move |unit: &[u8]| {
-            unit.iter().enumerate().fold(0_u32, |sum, (at, byte)| {
-                let place = if order == Order::Little { at } else { width - 1 - at };
-                sum | u32::from(*byte) << (8 * place)
-            })
-        };
-        whole.then(|| content.chunks_exact(width).map(one))
-    };
-    let text = match encoding {
-        Encoding::Utf8 => std::str::from_utf8(content).map_err(|_| Fault::NotUtf8)?.to_owned(),
-        Encoding::Utf16(order) => units(2, order)
-            .and_then(|units| {
-                let units = units.map(|unit| u16::try_from(unit).expect("two bytes fit"));
-                char::decode_utf16(units).collect::<Result<String, _>>().ok()
-            })
-            .ok_or(Fault::Damaged("UTF-16"))?,
-        Encoding::Utf32(order) => units(4, order)
-            .and_then(|units| units.map(char::from_u32).collect::<Option<String>>())
-            .ok_or(Fault::Damaged("UTF-32"))?,
-    };
-    let text = Zeroizing::new(text);
-    if text.contains('\0') {
-        Err(Fault::Binary)
-    } else {
-        Ok(text)
-    }
-}
-
-/// The byte order.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Order {
-    Little,
-    Big,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Encoding {
-    Utf8,
-    Utf16(Order),
-    Utf32(Order),
-}
-
-/// Byte order marks. The UTF-32 mark starts with the UTF-16 mark, so it must be tried first.
-const MARKS: [(&[u8], Encoding); 5] = [
-    (b"\xef\xbb\xbf", Encoding::Utf8),
-    (b"\xff\xfe\0\0", Encoding::Utf32(Order::Little)),
-    (b"\0\0\xfe\xff", Encoding::Utf32(Order::Big)),
-    (b"\xff\xfe", Encoding::Utf16(Order::Little)),
-    (b"\xfe\xff", Encoding::Utf16(Order::Big)),
-];
-
-/// The encoding of the text, and the text after its byte order mark.
-fn encoding(bytes: &[u8]) -> (Encoding, &[u8]) {
-    let marked = MARKS
-        .iter()
-        .find_map(|(mark, encoding)| Some((*encoding, bytes.strip_prefix(*mark)?)));
-    if let Some(marked) = marked {
-        return marked;
-    }
-    // Without a byte order mark, UTF-16 is detected by the zero byte of each ASCII character.
-    let start = &bytes[..bytes.len().min(8)];
-    let zeros = |from: usize| start.iter().skip(from).step_by(2).filter(|byte| **byte == 0).count();
-    let half = start.len() / 2;
-    let encoding = match bytes.len() {
-        0..=3 => Encoding::Utf8,
-        length if length % 2 == 1 => Encoding::Utf8,
-        _ if (zeros(0), zeros(1)) == (0, half) => Encoding::Utf16(Order::Little),
-        _ if (zeros(0), zeros(1)) == (half, 0) => Encoding::Utf16(Order::Big),
-        _ => Encoding::Utf8,
-    };
-    (encoding, bytes)
 }
 
 #[cfg(test)]
@@ -189,7 +113,7 @@ mod tests {
         };
         let starts = |error: Option<String>, cause: &str| error.is_some_and(|error| error.starts_with(cause));
         assert!(starts(read(b"Gr\xfc\xdfe"), "is not saved as UTF-8"));
-        assert!(starts(read(b"\xff\xfea\0b"), "is saved as UTF-16, and a part"));
+        assert!(starts(read(b"\xff\xfea\0b"), "is not valid UTF-16LE"));
         assert!(starts(read(b"\x7fELF\0"), "is not a text file"));
         assert!(starts(
             read(&vec![b'a'; FILE_BYTES_MAX + 1]),

@@ -6,8 +6,9 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use zeroize::Zeroizing;
 
+use super::encoding::decode;
 use super::fault::Fault;
-use super::file::{FileError, decode, read_bytes};
+use super::file::{FileError, read_bytes};
 
 /// The expected contents of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,7 +67,7 @@ pub fn pem(bytes: &[u8], wanted: Wanted) -> Result<Zeroizing<String>, Fault> {
         let label = label.map_err(|what| Fault::OtherContent(what.to_owned()))?;
         return selected(&[(label, Zeroizing::new(STANDARD.encode(bytes)))], wanted);
     }
-    let text = decode(bytes)?;
+    let text = decode(bytes, None)?;
     if text.trim().is_empty() {
         return Err(Fault::Empty);
     }

@@ -93,5 +93,5 @@ fn a_wrong_file_is_described() {
     }
     let pkcs12 = [0x30, 0x82, 1, 0, 2, 1, 3, 0x30, 0x82];
     assert!(pem(&pkcs12, Wanted::Key).unwrap_err().to_string().contains("PKCS #12"));
-    assert_eq!(pem(b"\xff\xfea", Wanted::Key), Err(Fault::Damaged("UTF-16")));
+    assert_eq!(pem(b"\xff\xfea", Wanted::Key), Err(Fault::Damaged("UTF-16LE")));
 }

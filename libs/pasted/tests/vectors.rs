@@ -22,7 +22,7 @@ fn read(case: &Value) -> Option<Result<Value, Fault>> {
         "document" => Ok(json!(document(input))),
         "file" => {
             let bytes = STANDARD.decode(case["input_base64"].as_str()?).expect("base64");
-            decode(&bytes).map(|text| json!(text.as_str()))
+            decode(&bytes, None).map(|text| json!(text.as_str()))
         }
         // Tested separately, because the tests must set the home directory.
         "path" => return None,
@@ -64,7 +64,7 @@ proptest! {
 
     #[test]
     fn no_input_makes_a_reader_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
-        let _ = decode(&bytes);
+        let _ = decode(&bytes, None);
         let _ = pasted::pem(&bytes, pasted::Wanted::Certificate);
         let _ = pasted::pem(&bytes, pasted::Wanted::Key);
     }

@@ -7,7 +7,6 @@
 //! Reading order: `row`, `text` and `workbook`, which produce rows, and then `table`, which finds the headings.
 
 mod dates;
-mod encoding;
 mod fault;
 mod formula;
 mod numbers;
@@ -18,7 +17,6 @@ mod workbook;
 mod write;
 
 pub use dates::{DateFault, DateOrder, DateOrders, Written};
-pub use encoding::{Encoding, UnknownEncoding};
 pub use fault::Fault;
 pub use formula::guarded;
 pub use numbers::{NOT_CALCULATED, Numbers, PARTLY_STRUCK, is_error, is_rounded};

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::encoding::{Encoding, decode};
+use pasted::Encoding;
+
 use crate::fault::Fault;
 use crate::row::{ROWS_MAX, Row, find_headings};
 use crate::{text, workbook};
@@ -13,7 +14,7 @@ pub const BYTES_MAX: usize = 16 << 20;
 /// What the caller must specify because it cannot be detected from the file.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Options<'a> {
-    /// The encoding of a text that is neither UTF-8 nor UTF-16.
+    /// The encoding of a text that is not UTF-8 and has no byte order mark.
     pub encoding: Option<Encoding>,
     /// The sheet of a workbook. Without it, the visible sheet with the most known headings is read.
     pub sheet: Option<&'a str>,
@@ -60,7 +61,10 @@ pub fn read(bytes: &[u8], options: Options<'_>, is_heading: &dyn Fn(&str) -> boo
         table.strikes_by_rule = shown.strikes_by_rule;
         layout = Some(shown);
     } else if !bytes.is_empty() {
-        let text = decode(bytes, options.encoding)?;
+        let text = pasted::decode(bytes, options.encoding).map_err(|fault| match fault {
+            pasted::Fault::NotUtf8 => Fault::Encoding,
+            fault => Fault::Text(fault),
+        })?;
         let (rows, separator) = text::read(&text, is_heading)?;
         (table.rows, table.separator) = (rows, Some(separator));
         table.ends_in_a_row = !text.ends_with(['\r', '\n']);

@@ -70,7 +70,6 @@ fn an_old_encoding_must_be_named() {
         sheet: None,
     };
     assert_eq!(read(text, options, &is_heading).unwrap().rows[0].get(1), Some("Größe"));
-    assert!("windows-1".parse::<spreadsheet::Encoding>().is_err());
 }
 
 #[test]

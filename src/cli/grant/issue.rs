@@ -17,6 +17,7 @@ use crate::cli::connection::Connection;
 use crate::cli::consequence::{Consent, Consequence};
 use crate::cli::output::{Output, remark_all};
 use crate::cli::request_body::set;
+use crate::cli::text_file::TextFile;
 use crate::cli::{Answered, parse};
 use crate::client::api;
 
@@ -30,6 +31,7 @@ use crate::client::api;
 
 A terms file, whose licenses can have all terms of a plan in the API:
   {"customer": "Acme", "licenses": [{"product": "cad", "plan": "pro", "seats": 10}]}"#)]
+#[command(mut_arg("encoding", |flag| flag.requires("terms")))]
 pub(super) struct Issue {
     #[command(flatten)]
     request: Input,
@@ -62,6 +64,9 @@ pub(super) struct Issue {
     #[arg(long, value_name = "FILE", value_parser = parse::path(), requires = "root_key")]
     terms: Option<PathBuf>,
 
+    #[command(flatten)]
+    text: TextFile,
+
     /// Offline: the last grant that you issued to this site
     #[arg(long, value_name = "FILE", value_parser = parse::path(), requires = "root_key")]
     previous: Option<PathBuf>,
@@ -82,7 +87,7 @@ impl Issue {
         self.to.check()?;
         let request = self.request.read()?;
         let grant = if let (Some(root_key), Some(terms)) = (&self.root_key, &self.terms) {
-            let (grant, consequence) = self.offline(&request, root_key, terms)?;
+            let (grant, consequence) = self.offline(&request, root_key, &self.text.read("--terms", terms)?)?;
             consequence.confirm(self.consent)?;
             grant
         } else {
@@ -114,9 +119,8 @@ impl Issue {
             .save(&grant, "The site installs it with `usher grant install`.", output)
     }
 
-    fn offline(&self, request: &str, root_key: &Path, terms: &Path) -> Result<(String, Consequence)> {
+    fn offline(&self, request: &str, root_key: &Path, terms: &str) -> Result<(String, Consequence)> {
         let root = vendor_root::read_key(root_key).context("--root-key")?;
-        let terms = pasted::read_file(terms).context("--terms")?;
         let previous = self
             .previous
             .as_deref()
@@ -135,7 +139,7 @@ impl Issue {
         let order = Order {
             earlier_roots: roots.as_ref(),
             request,
-            terms: &terms,
+            terms,
             previous: previous.as_deref().map(String::as_str),
             until,
             allow: self.allow,

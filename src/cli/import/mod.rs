@@ -22,7 +22,7 @@ use super::connection::Connection;
 use super::consequence::{Consent, can_ask};
 use super::license::time_zone;
 use super::output::{Output, remark};
-use super::request_body::set;
+use super::text_file::TextFile;
 use super::{Answered, Failure, key_mail, parse};
 use crate::client::api::{self, ImportReport, Object};
 use crate::client::{CallError, Client, Field};
@@ -132,9 +132,8 @@ pub(super) struct Import {
     #[arg(long)]
     redeemable: bool,
 
-    /// The encoding of a CSV file, such as windows-1252, if it is neither UTF-8 nor UTF-16
-    #[arg(long, value_name = "NAME")]
-    encoding: Option<String>,
+    #[command(flatten)]
+    text: TextFile,
 
     #[command(flatten)]
     consent: Consent,
@@ -214,30 +213,21 @@ impl Import {
         questions::losses(&report).confirm(self.consent)
     }
 
-    /// Options that are not given are left out, because earlier servers refuse members that they do not know.
-    fn body(&self) -> anyhow::Result<Value> {
-        let mut body = json!({
-            "file": STANDARD.encode(self.read()?),
-            "encoding": self.encoding,
+    fn body(&self) -> Result<Value, Failure> {
+        let bytes = self.read()?;
+        Ok(json!({
+            "file": STANDARD.encode(&bytes),
+            "encoding": self.text.encoding(&self.name(), &bytes)?.map(pasted::Encoding::name),
             "check": self.check,
             "ignore_unknown_columns": self.ignore_unknown_columns,
-        });
-        set(&mut body, "redeemable", self.redeemable.then_some(true));
-        set(&mut body, "update", self.update.then_some(true));
-        set(&mut body, "plan", self.plan.clone());
-        set(
-            &mut body,
-            "columns",
-            Some(self.column.clone()).filter(|all| !all.is_empty()),
-        );
-        set(
-            &mut body,
-            "values",
-            Some(self.value.clone()).filter(|all| !all.is_empty()),
-        );
-        set(&mut body, "dates", self.dates.clone());
-        set(&mut body, "sheet", self.sheet.clone());
-        Ok(body)
+            "redeemable": self.redeemable,
+            "update": self.update,
+            "plan": self.plan,
+            "columns": self.column,
+            "values": self.value,
+            "dates": self.dates,
+            "sheet": self.sheet,
+        }))
     }
 
     fn name(&self) -> String {
@@ -267,7 +257,6 @@ impl Import {
             _ => &[],
         };
         match problems.first().map(|first| first.field.as_str()) {
-            Some("path") => Err(anyhow!("this node is too old to import tables; upgrade it first").into()),
             Some(field) if field == "file" || REMEDIES.iter().any(|(known, _)| *known == field) => {
                 Err(anyhow!("{}", self.refusal(problems)).into())
             }

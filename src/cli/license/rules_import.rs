@@ -1,8 +1,7 @@
 //! `usher license rules import`: shows the rules for an options file, and applies them on request.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use anyhow::Context;
 use clap::Args;
 use serde_json::json;
 
@@ -14,6 +13,7 @@ use crate::cli::consequence::{Consent, choose, listed};
 use crate::cli::failure::Failure;
 use crate::cli::output::{Cell, Output, Page, remark};
 use crate::cli::request_body::set;
+use crate::cli::text_file::TextFile;
 use crate::cli::{Answered, parse};
 use crate::client::Client;
 use crate::client::api::{self, LicenseRules, LineNote, Object, TranslatedRules};
@@ -26,6 +26,9 @@ pub(super) struct Import {
     /// The options file
     #[arg(value_parser = parse::path())]
     file: PathBuf,
+
+    #[command(flatten)]
+    text: TextFile,
 
     /// For a license without units: the feature whose lines apply to the seats, and so to the whole product; '' for
     /// none [default: asked at a terminal, otherwise the first in the file]
@@ -102,7 +105,10 @@ impl Import {
 
     /// Translates the file. If the server has guessed the feature for the seats, a person chooses it.
     async fn translate(&self, client: &Client) -> Result<TranslatedRules, Failure> {
-        let (license, mut body) = (&self.which.license, json!({"file": read(&self.file)?}));
+        let (license, mut body) = (
+            &self.which.license,
+            json!({"file": self.text.read("FILE", &self.file)?}),
+        );
         set(&mut body, "seats_feature", self.seats_feature.clone());
         let made = client.call(api::translate_options(license, &body).reading()).await?;
         let features = made.features();
@@ -117,27 +123,6 @@ impl Import {
         body["seats_feature"] = features.get(place).map_or("", String::as_str).into();
         Ok(client.call(api::translate_options(license, &body).reading()).await?)
     }
-}
-
-/// Reads an options file. Old files use a Windows code page, so a line that is not UTF-8 is read as Latin-1.
-fn read(file: &Path) -> anyhow::Result<String> {
-    pasted::read_file(file).map(|text| text.to_string()).or_else(|error| {
-        let is_small = file
-            .metadata()
-            .is_ok_and(|found| found.is_file() && found.len() <= 1 << 20);
-        let bytes = is_small.then(|| std::fs::read(file).ok()).flatten();
-        let text = bytes
-            .filter(|bytes| !bytes.is_empty() && !bytes.contains(&0))
-            .ok_or(error)
-            .context("FILE")?;
-        let line = |bytes: &[u8]| {
-            std::str::from_utf8(bytes).map_or_else(|_| bytes.iter().copied().map(char::from).collect(), str::to_owned)
-        };
-        Ok(text
-            .split_inclusive(|byte| matches!(byte, b'\n' | b'\r'))
-            .map(line)
-            .collect())
-    })
 }
 
 fn notes_table(page: Page, made: &TranslatedRules) -> String {

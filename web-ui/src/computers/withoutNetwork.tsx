@@ -6,6 +6,7 @@ import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { computerName } from '../format/computers';
+import { notUtf8, readText } from '../format/textFile';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { download } from '../ui/download';
 import { FormDialog } from '../ui/FormDialog';
@@ -25,7 +26,10 @@ export function ActivateForm({ license, onClose }: Props) {
   });
   useDraft(form);
   const read = async (file?: File | null) => {
-    if (file) form.setFieldValue('request', await file.slice(0, BYTES_MAX).text());
+    if (!file) return;
+    const text = await readText(file, BYTES_MAX);
+    form.setFieldValue('request', text ?? '');
+    if (text === undefined) form.setFieldError('request', notUtf8(file));
   };
   const save = useSave({
     send: (body: typeof form.values, header) =>

@@ -6,6 +6,8 @@ import { api, body, type Problem, type Schemas } from '../api/client';
 import type { Rules } from '../api/sharing';
 import { quantity } from '../format/refusal';
 import { effectText, matchLines } from '../format/rules';
+import { readText } from '../format/textFile';
+import { EncodingSelect } from '../ui/EncodingSelect';
 import { FormDialog } from '../ui/FormDialog';
 import { RulesPreview } from './RulesPreview';
 import { useOpenedRules, useSaveRules } from './useSaveRules';
@@ -16,23 +18,7 @@ const BYTES_MAX = 530_000;
 const NONE = 'NONE';
 const RESULTS = { left_out: 'is left out', differs: 'may decide differently', not_needed: 'needs no rule' };
 
-const [UTF_8, WINDOWS] = [new TextDecoder(), new TextDecoder('windows-1252')];
-
-async function textOf(file: File): Promise<string> {
-  const bytes = new Uint8Array(await file.slice(0, BYTES_MAX).arrayBuffer());
-  const marked = { 255: 'utf-16le', 254: 'utf-16be' }[bytes[0] as 254 | 255];
-  if (marked) return new TextDecoder(marked).decode(bytes);
-  // Old files have some lines in a Windows code page.
-  let [text, start] = ['', 0];
-  for (let end = 1; end <= bytes.length; end++) {
-    if (end < bytes.length && bytes[end - 1] !== 10 && bytes[end - 1] !== 13) continue;
-    const line = bytes.subarray(start, end);
-    const read = UTF_8.decode(line);
-    text += read.includes('\ufffd') ? WINDOWS.decode(line) : read;
-    start = end;
-  }
-  return text;
-}
+type Choices = { file: File; encoding?: string; seats_feature?: string };
 
 export function RuleImport({ license, rules, onClose }: { license: string; rules: Rules; onClose: () => void }) {
   const base = useOpenedRules(rules);
@@ -40,12 +26,15 @@ export function RuleImport({ license, rules, onClose }: { license: string; rules
   const [isPartial, setPartial] = useState(false);
   const [problem, setProblem] = useState<string>();
   const [features, setFeatures] = useState<string[]>([]);
-  const read = useMutation<Schemas['TranslatedRules'], Problem, { file: File; seats_feature?: string }>({
-    mutationFn: async ({ file, seats_feature }) => {
-      const request = { params: { path: { id: license } }, body: { file: await textOf(file), seats_feature } };
+  // The result is `null` if the file is not text in the chosen encoding.
+  const read = useMutation<Schemas['TranslatedRules'] | null, Problem, Choices>({
+    mutationFn: async ({ file, encoding, seats_feature }) => {
+      const text = await readText(file, BYTES_MAX, encoding);
+      if (text === undefined) return null;
+      const request = { params: { path: { id: license } }, body: { file: text, seats_feature } };
       return body(api.POST('/api/v1/licenses/{id}/rules/translate', request));
     },
-    onSuccess: (made) => setFeatures(made.features ?? []),
+    onSuccess: (made) => setFeatures(made?.features ?? []),
     onMutate: ({ seats_feature }) => {
       if (seats_feature === undefined) setFeatures([]);
       setPartial(false);
@@ -53,9 +42,10 @@ export function RuleImport({ license, rules, onClose }: { license: string; rules
     },
   });
   const made = read.data;
-  const { file, seats_feature: chosen } = read.variables ?? {};
+  const { file, encoding, seats_feature: chosen } = read.variables ?? {};
   const isOpen = features.length > 0 && chosen === undefined;
   const submit = () => {
+    if (made === null) return setProblem('Choose the encoding of the file.');
     if (!made) return setProblem('Choose a file first.');
     if (isOpen) return setProblem('Choose the feature that stands for the seats.');
     if (made.left_out > 0 && !isPartial) return setProblem('Correct the file, or accept that lines are left out.');
@@ -82,6 +72,13 @@ export function RuleImport({ license, rules, onClose }: { license: string; rules
           {file?.name ?? 'Of FlexNet or RLM'}
         </Text>
       </Group>
+      {file && (made === null || encoding) && (
+        <EncodingSelect
+          value={encoding ?? ''}
+          error={made === null && 'The file is not saved as UTF-8. Choose its encoding, or save it as UTF-8.'}
+          onChange={(event) => read.mutate({ file, encoding: event.currentTarget.value })}
+        />
+      )}
       {file && features.length > 0 && (
         <Select
           label="Which feature stands for the seats?"
@@ -89,7 +86,7 @@ export function RuleImport({ license, rules, onClose }: { license: string; rules
           allowDeselect={false}
           data={[...features, { value: NONE, label: 'None of them' }]}
           value={chosen === '' ? NONE : (chosen ?? null)}
-          onChange={(name) => name && read.mutate({ file, seats_feature: name === NONE ? '' : name })}
+          onChange={(name) => name && read.mutate({ file, encoding, seats_feature: name === NONE ? '' : name })}
         />
       )}
       {made && !isOpen && (

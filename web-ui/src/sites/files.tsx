@@ -2,6 +2,7 @@
 import { Button, FileButton, Group, Text } from '@mantine/core';
 import { useState } from 'react';
 import type { Site } from '../api/sites';
+import { notUtf8, readText } from '../format/textFile';
 import { download } from '../ui/download';
 
 /** The size limit of a signed file. A larger file is truncated, which is enough for the server to reject it. */
@@ -15,8 +16,9 @@ export const saveGrant = ({ id, grant, file }: Site) => saveFile(`${id}-${grant.
 export function FileChoice({ label, onRead }: { label: string; onRead: (text: string) => void }) {
   const [name, setName] = useState('No file chosen');
   const read = async (file: File) => {
-    onRead(await file.slice(0, BYTES_MAX).text());
-    setName(file.name);
+    const text = await readText(file, BYTES_MAX);
+    onRead(text ?? '');
+    setName(text === undefined ? notUtf8(file) : file.name);
   };
   return (
     <Group gap="xs">
@@ -27,7 +29,7 @@ export function FileChoice({ label, onRead }: { label: string; onRead: (text: st
           </Button>
         )}
       </FileButton>
-      <Text size="sm" c="dimmed">
+      <Text size="sm" c="dimmed" aria-live="polite">
         {name}
       </Text>
     </Group>

@@ -239,10 +239,10 @@ fn parse_utf8<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ApiError> {
     }
 }
 
-/// Converts a body in UTF-16 or with a byte-order mark, as Windows editors save it, to plain UTF-8. Returns the
+/// Converts a body with a byte order mark, as Windows editors save it, to plain UTF-8. Returns the
 /// original `error` if the body needs no conversion.
 fn in_utf8(bytes: &[u8], error: ApiError) -> Result<Zeroizing<String>, ApiError> {
-    match pasted::decode(bytes) {
+    match pasted::decode(bytes, None) {
         Ok(text) if text.as_bytes() == bytes => Err(error),
         Ok(text) => Ok(text),
         Err(fault) => Err(not_json(format_args!("it {fault}"))),

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use ledger::version::Feature;
-use spreadsheet::{Encoding, Fault, Options, Table, letters};
+use spreadsheet::{Fault, Options, Table, letters};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 
@@ -85,7 +85,11 @@ fn table(request: &mut ImportRequest) -> Result<Table, ApiError> {
     let bytes = STANDARD
         .decode(std::mem::take(&mut request.file))
         .map_err(|_| ApiError::field("file", "expected the file's bytes in base64"))?;
-    let encoding = request.encoding.as_deref().map(str::parse::<Encoding>).transpose();
+    let encoding = request
+        .encoding
+        .as_deref()
+        .map(str::parse::<pasted::Encoding>)
+        .transpose();
     let options = Options {
         encoding: encoding.map_err(|unknown| ApiError::field("encoding", unknown.to_string()))?,
         sheet: request.sheet.as_deref(),
@@ -99,6 +103,7 @@ fn table(request: &mut ImportRequest) -> Result<Table, ApiError> {
     let table = spreadsheet::read(&bytes, options, &is_heading).map_err(|fault| {
         let field = match fault {
             Fault::Encoding => "encoding",
+            Fault::Text(pasted::Fault::Damaged(_)) if options.encoding.is_some() => "encoding",
             Fault::NoSheet(_) => "sheet",
             _ => "file",
         };

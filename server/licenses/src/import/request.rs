@@ -16,7 +16,7 @@ pub(crate) struct ImportRequest {
     /// columns.
     #[schema(pattern = "^[A-Za-z0-9+/]*={0,2}$")]
     pub(super) file: String,
-    /// The encoding of a CSV file, such as `windows-1252`, if it is neither UTF-8 nor UTF-16.
+    /// The encoding of a CSV file, such as `windows-1252`, if it is not UTF-8 and has no byte order mark.
     #[schema(pattern = r"^\s*[A-Za-z0-9_:.-]+\s*$")]
     pub(super) encoding: Option<String>,
     /// The sheet of a workbook. The default is the visible sheet with the most known headings.

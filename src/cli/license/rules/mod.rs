@@ -17,6 +17,7 @@ use crate::cli::consequence::Consent;
 use crate::cli::failure::Failure;
 use crate::cli::output::{Output, remark};
 use crate::cli::request_body::set;
+use crate::cli::text_file::TextFile;
 use crate::cli::unit_flags::{self, by_name};
 use crate::cli::{Answered, parse};
 use crate::client::Client;
@@ -133,6 +134,9 @@ Example:
         /// The file
         #[arg(long, value_name = "FILE", value_parser = parse::path())]
         file: PathBuf,
+
+        #[command(flatten)]
+        text: TextFile,
 
         #[command(flatten)]
         consent: Consent,
@@ -372,8 +376,8 @@ impl Rules {
             }
             Verb::Group(group) => group.apply(list(&mut rules, "groups")?)?,
             Verb::Patience { time, .. } => rules["patience_seconds"] = time.into(),
-            Verb::Set { file, .. } => {
-                let text = pasted::read_file(&file).context("--file")?;
+            Verb::Set { file, text, .. } => {
+                let text = text.read("--file", &file)?;
                 rules = serde_json::from_str(&pasted::document(&text)).context(
                     "--file: it is not valid JSON. For an options file of FlexNet or RLM, use `usher license rules import`",
                 )?;

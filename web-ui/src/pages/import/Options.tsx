@@ -2,23 +2,11 @@
 import { Checkbox, NativeSelect } from '@mantine/core';
 import type { ChangeEvent } from 'react';
 import type { Choices } from '../../api/importTable';
+import { EncodingSelect } from '../../ui/EncodingSelect';
 import { faultOf, type Importer } from './useImport';
 import { usePlans } from './usePlans';
 
 const UNCHOSEN = { value: '', label: 'Choose …' };
-
-const ENCODINGS = Object.entries({
-  'windows-1252': 'Western European',
-  'windows-1250': 'Central European',
-  'windows-1251': 'Cyrillic',
-  'windows-1253': 'Greek',
-  'windows-1254': 'Turkish',
-  macintosh: 'Older Mac',
-  shift_jis: 'Japanese',
-  gbk: 'Simplified Chinese',
-  big5: 'Traditional Chinese',
-  'euc-kr': 'Korean',
-}).map(([value, name]) => ({ value, label: `${name} (${value})` }));
 
 const DATE_ORDERS = [
   { value: 'dmy', label: 'Day first (31/12/2027)' },
@@ -52,7 +40,7 @@ export function Options({ importer: { preview, choices, choose, check } }: { imp
         />
       )}
       {isNeeded('encoding') && (
-        <NativeSelect label="Encoding" data={[UNCHOSEN, ...ENCODINGS]} {...input('encoding', preview && NO_COLUMNS)} />
+        <EncodingSelect {...input('encoding', preview && NO_COLUMNS)} />
       )}
       {(isNeeded('plan') || hasOnlyCustomers) && (
         <NativeSelect
