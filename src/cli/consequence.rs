@@ -1,6 +1,6 @@
 //! Shows who gains and who loses before a command acts, and asks a person where something is lost or ambiguous.
 //!
-//! Only a person is asked. In a script, the command prints the same lines and continues, as earlier releases did.
+//! Only a person is asked. In a script, the command prints the same lines and continues.
 
 use std::io::{IsTerminal, stderr, stdin, stdout};
 
@@ -30,13 +30,6 @@ pub(super) struct Consequence {
 }
 
 impl Consequence {
-    /// The consequence if the server cannot compute it.
-    pub(super) fn unknown() -> Self {
-        let mut consequence = Self::default();
-        consequence.gain("The server is too old to say who gains and who loses.");
-        consequence
-    }
-
     /// A single loss.
     pub(super) fn of_loss(sentence: impl Into<String>) -> Self {
         let mut consequence = Self::default();

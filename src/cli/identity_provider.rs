@@ -328,7 +328,7 @@ impl Noun {
                 create.given.set_on(&mut body)?;
                 let created = client.call(api::create_identity_provider(&body)).await?;
                 KIND.show(output, &created)?;
-                // A failed check is ignored: earlier releases have no check, and the provider was created in any case.
+                // A failed check is ignored, because the provider was created in any case.
                 let checked = client
                     .call(api::check_identity_provider(&created.id()))
                     .await

@@ -189,7 +189,7 @@ fn install(file: &Path, data: &Path, output: Output) -> Answered {
         pasted::read_file(file)?
     };
     let chain = read_chain(&text).with_context(|| format!("{} contains no certificates", file.display()))?;
-    // A server of an earlier release does not know the request.
+    // If the server does not answer, the system clock applies.
     let of_cluster = control::ask::<ClusterTime>(data, &Request::PrepareInstall).unwrap_or_default();
     let now = UnixSeconds::new(of_cluster.map_or_else(|| SystemClock.unix_ms(), |time| time.at.ms()) / 1_000);
     let (root, previous) = installed(&KeyFile::load(data)?)

@@ -377,16 +377,13 @@ impl Connect {
         };
         let oauth = self.oauth.body()?;
         let password = if oauth.is_some() { None } else { password.read()? };
-        let mut body = json!({
+        Ok(json!({
             "host": self.host, "port": self.port, "tls": self.tls,
             "username": self.username, "password": password.as_deref(),
             "ca_certificate": content("--ca-certificate-file", self.ca_certificate_file.as_deref())?,
             "from": self.from, "reply_to": self.reply_to, "public_url": self.public_url,
-        });
-        // These members are sent only if given, because nodes of an earlier release refuse them.
-        set(&mut body, "oauth", oauth);
-        set(&mut body, "allow_unencrypted", self.allow_unencrypted.then_some(true));
-        Ok(body)
+            "oauth": oauth, "allow_unencrypted": self.allow_unencrypted,
+        }))
     }
 }
 

@@ -83,7 +83,7 @@ pub(super) struct Offer {
     description: Option<String>,
 
     /// A line that says what the plan includes; can be repeated. Replaces all lines
-    #[arg(long = "highlight", alias = "feature", value_name = "TEXT")]
+    #[arg(long = "highlight", value_name = "TEXT")]
     features: Option<Vec<String>>,
 
     /// Its place among the offers, lowest first [default: 0]
@@ -175,15 +175,9 @@ fn kept(offer: &api::Offer, kind: &str) -> Value {
             body["prices"] = ids(&offer.prices()).into();
             body["renewal_prices"] = ids(&offer.renewal_prices()).into();
             body["updates_days"] = offer.updates_days().into();
-            // An empty list is omitted, because earlier servers refuse this member.
-            let upgrades = Some(offer.upgrades()).filter(|upgrades| !upgrades.is_empty());
             let sent =
                 |upgrade: &UpgradePrice| json!({"from_plan": upgrade.from_plan(), "price": upgrade.price().id()});
-            set(
-                &mut body,
-                "upgrades",
-                upgrades.map(|all| all.iter().map(sent).collect::<Value>()),
-            );
+            body["upgrades"] = offer.upgrades().iter().map(sent).collect();
         }
         _ => {}
     }

@@ -380,7 +380,7 @@ impl Noun {
                 terms.write(&mut body)?;
                 units.write(&mut body, &Plan::default(), &[])?;
                 meters.write(&mut body, &Plan::default(), &[])?;
-                warn_of_ignored(&body, client.call(api::create_plan(&body)).await?)
+                warn_of_ignored(client.call(api::create_plan(&body)).await?)
             }
             Verb::Update {
                 plan,
@@ -405,10 +405,7 @@ impl Noun {
                 units.write(&mut body, &current, &remove_unit)?;
                 meters.write(&mut body, &current, &remove_meter)?;
                 plan_losses::of(&client, &plan, &body).await.confirm(consent)?;
-                warn_of_ignored(
-                    &body,
-                    client.call(api::change_plan(&plan, require_change(&body)?)).await?,
-                )
+                warn_of_ignored(client.call(api::change_plan(&plan, require_change(&body)?)).await?)
             }
         };
         KIND.show(output, &item)
@@ -416,16 +413,10 @@ impl Noun {
 }
 
 /// Prints a warning for each flag that had no effect, and returns the plan.
-fn warn_of_ignored(body: &Value, plan: Plan) -> Plan {
+fn warn_of_ignored(plan: Plan) -> Plan {
     for warning in plan.warnings() {
         let said = format!("`{}` {}", warning.field(), warning.problem());
         remark(&format!("warning: {}.", plan_flags::with_flags(&said)));
-    }
-    // Release 0.3.0 accepts this setting for floating seats and ignores it, and so does a cluster until its upgrade is finished.
-    if body["allow_chosen_fingerprints"] == false && plan.allow_chosen_fingerprints() == Some(true) {
-        remark(
-            "warning: --allow-chosen-fingerprints=false has no effect until the upgrade is finished; set it again then.",
-        );
     }
     plan
 }

@@ -70,21 +70,18 @@ fn argument(flag: &PlanFlag) -> Arg {
         .help(flag.help)
         .help_heading(flag.heading);
     let argument = argument.value_name(value_name).value_parser(parser);
-    match (flag.syntax, flag.member) {
-        (Syntax::Switch, _) => argument
+    match flag.syntax {
+        Syntax::Switch => argument
             .num_args(0..=1)
             .require_equals(true)
             .default_missing_value("true"),
-        (_, "ghosts_max") => argument.alias("ghosts-max"),
         _ => argument,
     }
 }
 
-/// Parses one of these words. The API's spelling, with `_` for `-`, is accepted too.
+/// Parses one of these words. The API spells them with `_` for `-`.
 fn one_of(words: &'static [(&'static str, &'static str)]) -> ValueParser {
-    let word = |(name, help): &(&'static str, &'static str)| {
-        PossibleValue::new(*name).alias(name.replace('-', "_")).help(*help)
-    };
+    let word = |(name, help): &(&'static str, &'static str)| PossibleValue::new(*name).help(*help);
     let parser = PossibleValuesParser::new(words.iter().map(word));
     parser.map(|word| Value::from(word.replace('-', "_"))).into()
 }

@@ -88,37 +88,26 @@ struct List {
 #[value(rename_all = "snake_case")]
 enum Reason {
     /// All seats were in use
-    #[value(alias = "seat-limit-reached")]
     SeatLimitReached,
     /// Too many clients may still have been running in offline grace
-    #[value(alias = "ghost-limit-reached")]
     GhostLimitReached,
     /// The holder had the maximum number of sessions
-    #[value(alias = "holder-limit-reached")]
     HolderLimitReached,
     /// The license had expired
-    #[value(alias = "license-expired")]
     LicenseExpired,
     /// The license had not started yet
-    #[value(alias = "license-not-started")]
     LicenseNotStarted,
     /// The license was suspended
-    #[value(alias = "license-suspended")]
     LicenseSuspended,
     /// The license was revoked
-    #[value(alias = "license-revoked")]
     LicenseRevoked,
     /// The license's seats are assigned to people, and this user had none
-    #[value(alias = "seat-not-assigned")]
     SeatNotAssigned,
     /// Not enough of a unit was free
-    #[value(alias = "unit-limit-reached")]
     UnitLimitReached,
     /// A maximum of the license's rules was reached
-    #[value(alias = "rule-limit-reached")]
     RuleLimitReached,
     /// A rule of the license denied it
-    #[value(alias = "denied-by-rule")]
     DeniedByRule,
     /// Anything else
     Other,

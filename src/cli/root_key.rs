@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, anyhow};
+use anyhow::Context;
 use clap::{Args, Subcommand};
 use serde_json::json;
 use trust::KeyId;
@@ -97,7 +97,7 @@ impl Verb {
             Self::Show(data) => {
                 let data = data.path()?;
                 let of_file = KeyFile::load(&data)?.roots.to_json();
-                // A server of an earlier release does not know the request; the roots in the key file are printed then.
+                // If the server does not answer, the roots in the key file are printed.
                 let chosen = control::ask(&data, &Request::Roots).unwrap_or_default();
                 Ok(write_out(&chosen.unwrap_or(of_file))?)
             }
@@ -110,9 +110,6 @@ impl Verb {
                 // Only the public keys are read and sent, because a private key must not leave this machine.
                 let roots = vendor_root::read_public(&file)?;
                 let (body, client) = (json!({"file": roots.to_json(), "again": again}), connection.client()?);
-                if !client.call(api::get_cluster()).await?.has_ends() {
-                    return Err(anyhow!("this cluster runs an earlier release; first upgrade it to 0.4.0").into());
-                }
                 addition(&client.call(api::get_root_keys()).await?, &roots).confirm(consent)?;
                 let trusted = client.call(api::add_root_keys(&body)).await?;
                 let mut left_out = roots.keys().map(|key| key.kid().to_string());

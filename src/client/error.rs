@@ -62,11 +62,6 @@ impl CallError {
         }
     }
 
-    /// Whether the server lacks the call, because it is of an earlier release.
-    pub(crate) fn is_unknown_call(&self) -> bool {
-        matches!(self, Self::Answered(problem) if problem.status == 405 || problem.fields.iter().any(|it| it.field == "path"))
-    }
-
     /// The problem's code, if a server answered.
     pub(crate) fn code(&self) -> Option<&str> {
         match self {

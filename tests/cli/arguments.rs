@@ -103,7 +103,7 @@ fn invalid_arguments_exit_64_and_the_error_names_them() {
         ("license suspend lic_1", "--reason"),
         ("license update lic_1", "nothing to change"),
         ("plan create coditect x --ttl 1500ms", "--ttl"),
-        ("plan create coditect x --ghosts-max few", "--offline-apps-max"),
+        ("plan create coditect x --offline-apps-max few", "--offline-apps-max"),
         ("plan update coditect:x", "nothing to change"),
         (
             "product update coditect --renewal-url https://a --no-renewal-url",

@@ -191,8 +191,8 @@ fn refusal_and_usage_commands_match_their_transcript() {
         .to_owned();
     let secret = link.split_once('#').unwrap().1.to_owned();
     let lines = [
-        format!("refusal list --license {license} --reason seat-limit-reached --from 1h"),
-        "refusal list --customer EXAMPLE-1 --reason license-expired".to_owned(),
+        format!("refusal list --license {license} --reason seat_limit_reached --from 1h"),
+        "refusal list --customer EXAMPLE-1 --reason license_expired".to_owned(),
         "refusal list --to 2020-01-01".to_owned(),
         format!("refusal show {name}"),
         format!("refusal show {link}"),

@@ -252,16 +252,6 @@ def test_a_vendor_sees_each_license_that_differs_from_its_grant(vendor, site, op
     solo, team = tab.link("CAD Solo"), tab.link("CAD Team")
     assert solo.bounding_box()["y"] != team.bounding_box()["y"], "each license has its own line"
 
-    def answer_as_previous_release(route):
-        sites = route.fetch().json()
-        for item in sites["items"]:
-            del item["notices"]
-        route.fulfill(json=sites)
-
-    tab.page.route(re.compile("api/v1/sites"), answer_as_previous_release)
-    tab.page.reload()
-    solo.wait_for()
-
 
 def test_raising_a_pool_warns_that_another_pool_still_uses_the_units(vendor, site, tab):
     run(site, "grant install", issue_grant(vendor, site, *run(vendor, "license list")["items"]))

@@ -152,12 +152,3 @@ def test_one_public_url_setting_is_shared_by_mail_links_and_stripe(usher: OneNod
     assert usher.must("PUT", "/mail/settings", relay.settings())["links_to"] == "https://licenses.vendor.example"
     own = relay.settings() | {"public_url": "https://mail.vendor.example"}
     assert usher.must("PUT", "/mail/settings", own)["links_to"] == "https://mail.vendor.example"
-
-
-def test_cli_flags_of_earlier_releases_still_work(usher: OneNode) -> None:
-    usher.must("PATCH", "/plans/coditect:pro", {"offline_start": False})
-    for flag, count in ("--ghosts-max", 3), ("--offline-apps-max", 4):
-        assert re.search(f"offline apps +{count}", run(usher, "plan", "update", "coditect:pro", flag, count).stdout)
-    for flag in "--feature", "--highlight":
-        shown = run(usher, "plan", "offer", "coditect:pro", "--kind", "free", flag, flag[2:]).stdout
-        assert re.search(f"highlights +{flag[2:]}", shown)

@@ -3,8 +3,6 @@
 mod export;
 mod verify;
 
-use std::collections::BTreeMap;
-
 use clap::{Args, Subcommand, ValueEnum};
 use jiff::Timestamp;
 use serde_json::{Map, Value, json};
@@ -117,18 +115,18 @@ enum Event {
     /// A new session was charged its units, or met the rules or the queue of its license
     Charged,
     /// A request left the queue without a session
-    #[value(name = "left_queue", alias = "left-queue")]
+    #[value(name = "left_queue")]
     LeftQueue,
     /// A session sent no heartbeat after an outage, so reports leave the outage out
     Unconfirmed,
     /// A meter's period with use has ended
-    #[value(name = "period_closed", alias = "period-closed")]
+    #[value(name = "period_closed")]
     PeriodClosed,
     /// A license has used 80 or 100 % of a meter
-    #[value(name = "meter_low", alias = "meter-low")]
+    #[value(name = "meter_low")]
     MeterLow,
     /// A hold was charged, because its application never settled it
-    #[value(name = "hold_charged", alias = "hold-charged")]
+    #[value(name = "hold_charged")]
     HoldCharged,
 }
 
@@ -257,37 +255,7 @@ impl List {
             .with("about", self.about)
             .with("from", self.from)
             .with("to", self.to);
-        let mut found = Listing::fetch_by(client, &self.paging, ("before", "next_before"), call).await?;
-        name_actors(client, &mut found.items).await;
+        let found = Listing::fetch_by(client, &self.paging, ("before", "next_before"), call).await?;
         KIND.write(output, &found)
     }
-}
-
-/// Looks up the name of each record's actor, because earlier servers do not send `actor_name`. A deleted actor gets no
-/// name.
-async fn name_actors(client: &Client, items: &mut [Record]) {
-    let mut names: BTreeMap<String, Option<String>> = BTreeMap::new();
-    for item in items {
-        if !item.lacks_actor_name() {
-            continue;
-        }
-        let actor = item.actor();
-        let name = match names.get(&actor) {
-            Some(name) => name.clone(),
-            None => name_of(client, &actor).await,
-        };
-        if let Some(name) = &name {
-            item.json_mut()["actor_name"] = json!(name);
-        }
-        names.insert(actor, name);
-    }
-}
-
-async fn name_of(client: &Client, actor: &str) -> Option<String> {
-    let name = match actor.get(..4)? {
-        "per_" => client.call(api::get_person(actor).once()).await.ok()?.name(),
-        "tok_" => client.call(api::get_token(actor).once()).await.ok()?.name(),
-        _ => return None,
-    };
-    Some(name).filter(|name| !name.is_empty())
 }

@@ -4,7 +4,7 @@ use crate::cli::Answered;
 use crate::cli::output::Output;
 use crate::client::{Client, api};
 
-/// Whether a license from Stripe's test mode still works. Returns `false` for a server of an earlier release.
+/// Whether a license from Stripe's test mode still works. Returns `false` if the call fails.
 pub(super) async fn exist(client: &Client) -> bool {
     let answer = client.call(api::list_test_licenses()).await;
     answer.is_ok_and(|answer| !answer.licenses().is_empty())

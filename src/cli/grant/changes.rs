@@ -22,7 +22,6 @@ pub(super) fn consequence(changes: impl IntoIterator<Item = (bool, String)>) -> 
 /// reason.
 pub(super) fn of_answer(answer: Result<Vec<api::GrantChange>, CallError>) -> Result<Consequence, CallError> {
     let changes = match answer {
-        Err(error) if error.is_unknown_call() => return Ok(Consequence::unknown()),
         Err(error) if error.is_refusal() => Vec::new(),
         answer => answer?,
     };

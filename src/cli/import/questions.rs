@@ -37,9 +37,6 @@ fn flag(question: &ImportQuestion, answer: &ImportAnswer) -> String {
 
 /// The losses of a report, to which a person must agree.
 pub(super) fn losses(report: &ImportReport) -> Consequence {
-    if !report.has_effects() {
-        return Consequence::unknown();
-    }
     let mut consequence = Consequence::default();
     for effect in report.effects().iter().filter(|effect| effect.is_loss() == Some(true)) {
         consequence.loss(effect.text());

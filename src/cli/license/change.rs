@@ -22,7 +22,6 @@ enum TermFrom {
     /// At the license's start
     Start,
     /// With its first seat
-    #[value(alias = "first_use")]
     FirstUse,
 }
 

@@ -250,26 +250,19 @@ impl Which {
             return Ok(());
         };
         let found = with_key(client, &key).await?;
-        match (found.first(), found.get(1)) {
-            (Some(license), None) => self.license = license.id(),
-            (None, _) => return Err(anyhow!("no license has this key; the key may have been rotated").into()),
-            (Some(_), Some(_)) => {
-                return Err(anyhow!("several licenses have keys that end like this one; use the license's id").into());
-            }
-        }
+        self.license = found
+            .ok_or_else(|| anyhow!("no license has this key; the key may have been rotated"))?
+            .id();
         Ok(())
     }
 }
 
-/// The licenses that may have this key. There can be several, because servers of version 0.1 compare only its last
-/// characters.
-async fn with_key(client: &Client, key: &LicenseKey) -> Result<Vec<License>, CallError> {
+/// The license that has this key.
+async fn with_key(client: &Client, key: &LicenseKey) -> Result<Option<License>, CallError> {
     let call = api::list_licenses()
         .with("search", Some(key.hint()))
         .with_license_key(Some(key));
-    let mut found = all_items(client, call).await?;
-    found.retain(|item| item.key_hint() == key.hint() || item.previous_key().key_hint() == key.hint());
-    Ok(found)
+    Ok(all_items(client, call).await?.pop())
 }
 
 /// Returns the search text as a license key, if it is one. A key imported from another system can look like a name, so
@@ -278,7 +271,7 @@ async fn searched_key(client: &Client, text: &str) -> Result<Option<LicenseKey>,
     let Ok(key) = LicenseKey::parse_any(text) else {
         return Ok(None);
     };
-    let is_key = LicenseKey::parse(text).is_ok() || !with_key(client, &key).await?.is_empty();
+    let is_key = LicenseKey::parse(text).is_ok() || with_key(client, &key).await?.is_some();
     Ok(is_key.then_some(key))
 }
 

@@ -55,7 +55,7 @@ impl Import {
             "groups": made.groups(), "rules": made.rules(),
         });
         let preview = preview(client, &self.which.license, &rules).await?;
-        let mut warnings = preview.as_ref().map_or_default(api::RulesPreview::warnings);
+        let mut warnings = preview.warnings();
         if applies {
             warnings = client
                 .call(api::set_rules(&self.which.license, &rules))
@@ -74,7 +74,7 @@ impl Import {
         if let Some(warning) = warning(&made.read_as()) {
             remark(&warning);
         }
-        let mut consequence = consequence(preview.as_ref(), false);
+        let mut consequence = consequence(&preview, false);
         if let Some(name) = made.seats_feature() {
             consequence.gain(format!(
                 "The lines about {name} apply to the seats, and so to the whole product. The file names {}; \

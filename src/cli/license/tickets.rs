@@ -18,11 +18,7 @@ pub(in crate::cli) async fn end_tickets(
     // A job that still runs can queue again, so the loop is limited to the number of pages in a full queue.
     for _ in 0..TICKETS_MAX.div_ceil(TICKETS_PER_PAGE) {
         let call = api::get_queue(license).with("instance", Some(instance));
-        let found = match client.call(call.with("limit", Some(TICKETS_PER_PAGE))).await {
-            // A node of 0.3.0 does not know the instances of tickets, and an older one has no queue.
-            Err(error) if matches!(error.code(), Some("INVALID_REQUEST" | "NOT_FOUND")) => break,
-            page => page?.tickets(),
-        };
+        let found = client.call(call.with("limit", Some(TICKETS_PER_PAGE))).await?.tickets();
         let is_last = found.len() < TICKETS_PER_PAGE as usize;
         for ticket in found {
             match client.call(api::end_ticket(license, &json!({"id": ticket.id()}))).await {

@@ -9,16 +9,13 @@ use crate::cli::output::Output;
 use crate::cli::parse::LicenseDate;
 use crate::client::{CallError, Client, api};
 
-/// Fetches the vendor's time zone. Servers before 0.3.0 have no such setting, and use UTC.
+/// Fetches the vendor's time zone.
 pub(in crate::cli) async fn get(client: &Client) -> Result<TimeZone, CallError> {
-    match client.call(api::get_time_zone()).await {
-        Ok(answer) => Ok(usher_api::time_zone::named(&answer.time_zone()).unwrap_or(TimeZone::UTC)),
-        Err(CallError::Answered(problem)) if problem.status == 404 => Ok(TimeZone::UTC),
-        Err(error) => Err(error),
-    }
+    let answer = client.call(api::get_time_zone()).await?;
+    Ok(usher_api::time_zone::named(&answer.time_zone()).unwrap_or(TimeZone::UTC))
 }
 
-/// Converts a date to a time in the vendor's zone, because servers of every version accept times.
+/// Converts a date to a time in the vendor's zone.
 pub(super) async fn resolve(client: &Client, date: Option<LicenseDate>) -> Result<Option<String>, CallError> {
     Ok(match date.map(|date| date.read) {
         None => None,

@@ -293,10 +293,5 @@ async fn free(client: &Client, output: Output, unit: &str, group: Option<String>
     set(&mut body, "group", group);
     let answer = client.call(api::count_free(&body).reading()).await?;
     let count = text(if total { answer.amount() } else { answer.free() });
-    if count.is_empty() {
-        return Err(Failure::Usage(
-            "--total needs a server of release 0.4.0 or later".to_owned(),
-        ));
-    }
     Ok(output.answer(&answer, |_| count + "\n")?)
 }

@@ -79,12 +79,8 @@ impl Statistics {
             }
             all.units = Some(units);
         }
-        match client.call(since(days, api::get_waiting_times(id))).await {
-            Ok(waiting) if waiting.waits() != Some(0) => all.waiting = Some(waiting),
-            // Earlier releases have no queue.
-            Err(error) if error.code() != Some("NOT_FOUND") => return Err(fewer_days(error)),
-            _ => {}
-        }
+        let waiting = client.call(since(days, api::get_waiting_times(id))).await;
+        all.waiting = Some(waiting.map_err(fewer_days)?).filter(|waiting| waiting.waits() != Some(0));
         Ok(all)
     }
 

@@ -1,10 +1,10 @@
 //! How licenses are shown.
 
 use super::{billing, temporary};
-use crate::cli::cells::{cell, end, entitlements, joined, minute, span, state, text};
+use crate::cli::cells::{cell, end, entitlements, joined, minute, span, state};
 use crate::cli::output::{Cell, Style};
 use crate::cli::resource::Kind;
-use crate::cli::seat_kind::{of_sessions, seats_text};
+use crate::cli::seat_kind::of_sessions;
 use crate::cli::unit_flags::counts;
 use crate::client::api::{License, LicenseWithKey, Object};
 
@@ -85,22 +85,10 @@ pub(super) fn plan(item: &License) -> String {
     format!("{}:{}", item.product().code(), item.plan().code())
 }
 
-/// The license's use, such as `56 of 64 cores, 1 waiting`. Earlier releases report only the seats.
+/// The license's use, such as `56 of 64 cores, 1 waiting`.
 pub(super) fn in_use(item: &License) -> Cell {
-    let seats = || {
-        format!(
-            "{} of {}",
-            text(item.seats().in_use()),
-            seats_text(item.seats().limit())
-        )
-    };
-    let count = if item.count().exists() {
-        item.count().text()
-    } else {
-        seats()
-    };
     let waiting = item.waiting().map(|waiting| format!(", {waiting} waiting"));
-    Cell::new(count + &waiting.unwrap_or_default())
+    Cell::new(item.count().text() + &waiting.unwrap_or_default())
 }
 
 fn kind(item: &License) -> Cell {

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, anyhow, ensure};
 use backup::{Location, PublicKey};
 use clap::Args;
-use ledger::version::Feature;
 use serde_json::json;
 use usher_node::config::{ApiUrl, Config, Consent, LETS_ENCRYPT, PublicName};
 
@@ -67,11 +66,6 @@ impl Public {
         let Some(domain) = &self.domain else {
             return Ok(Values::new());
         };
-        let version = cluster.and_then(ClusterView::cluster_version);
-        ensure!(
-            version.is_none_or(|version| version >= Feature::PublicCertificates.since().get().into()),
-            "--domain: the upgrade of this cluster is not finished; nothing was changed\nnext: run `usher cluster upgrade finish`"
-        );
         let directory = self.acme_directory.as_ref().unwrap_or(&present.acme.directory);
         let is_accepted =
             present.acme.accept_terms.get() == Some(&Consent::Yes) && *directory == present.acme.directory;

@@ -6,7 +6,7 @@ use crate::cli::parse::seconds_text;
 use crate::client::Client;
 use crate::client::api::{self, BackupsView, ClusterView, PublicCertificate};
 
-/// Fetches the state of the backups. The result is empty if the node does not report it, as with earlier releases.
+/// Fetches the state of the backups. The result is empty if the call fails.
 pub(super) async fn look(client: &Client) -> BackupsView {
     client.call(api::get_backups().once()).await.unwrap_or_default()
 }

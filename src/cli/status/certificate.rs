@@ -1,4 +1,4 @@
-//! When the cluster's certificate expires, and how to renew it.
+//! When the cluster's certificate expires.
 
 use jiff::{SignedDuration, Timestamp};
 
@@ -10,10 +10,6 @@ use crate::client::api::{ClusterView, PublicCertificate};
 /// A certificate should be renewed this long before it expires.
 const RENEW_WITHIN: SignedDuration = SignedDuration::from_hours(30 * 24);
 
-/// How to renew the certificate.
-const REMEDY: &str = "create a new one with `usher key certify` where the root key is, and install it on \
-     one node with `usher key install`";
-
 /// The cluster's certificate that expires first. Its remaining time counts from the later of the cluster clock and the
 /// system clocks.
 #[derive(Clone, Copy)]
@@ -23,7 +19,7 @@ pub(super) struct Certificate<'a> {
 }
 
 impl<'a> Certificate<'a> {
-    /// Reads the certificate's expiry from a node's view of the cluster. Older nodes do not report it.
+    /// Reads the certificate's expiry from a node's view of the cluster.
     pub(super) fn of(cluster: &'a ClusterView) -> Option<Self> {
         let left = cluster.certified_until().timestamp()?.duration_since(now(cluster)?);
         Some(Self { cluster, left })
@@ -39,46 +35,25 @@ impl<'a> Certificate<'a> {
         self.cluster.certified_until().to_string().starts_with("1970-")
     }
 
-    /// The time of expiry. If that is soon, also the remaining time and how to renew the certificate.
+    /// The time of expiry. If that is soon, also the remaining time. The cluster's notices say how to renew it.
     pub(super) fn in_words(self) -> Cell {
         let until = minute(self.cluster.certified_until());
         let until = until.as_text();
         if self.is_missing() {
             return Cell::new("no certificate yet").styled(Style::Bad);
         }
-        // The cluster's notices say how to renew a grant.
         if self.cluster.site() == Some(true) {
             return Cell::new(format!("{until}, with the grant"));
         }
-        // From release 0.4.0 on, the notices say what to do.
-        let remedy = if self.cluster.has_ends() {
-            String::new()
-        } else {
-            format!(": {REMEDY}")
-        };
         if self.has_expired() {
-            return Cell::new(format!("{until}, expired{remedy}")).styled(Style::Bad);
+            return Cell::new(format!("{until}, expired")).styled(Style::Bad);
         }
         if self.left >= RENEW_WITHIN {
             return Cell::new(until);
         }
         let left = parse::seconds_text(u64::try_from(self.left.as_secs()).unwrap_or(0));
-        Cell::new(format!("{until}, in {left}{remedy}")).styled(Style::Warning)
+        Cell::new(format!("{until}, in {left}")).styled(Style::Warning)
     }
-}
-
-/// Why applications may get no token. Releases before 0.4.0 report only the certificate of the node that answers.
-pub(super) fn impairment(cluster: &ClusterView) -> Option<String> {
-    if !cluster.lacks_impairment() {
-        return cluster.impairment();
-    }
-    let certificate = Certificate::of(cluster).filter(|it| it.has_expired())?;
-    let reason = if certificate.is_missing() {
-        "no certificate yet; no seat can be acquired"
-    } else {
-        "the certificate has expired; no seat can be acquired or renewed"
-    };
-    Some(reason.to_owned())
 }
 
 /// A line for each public name. Problems with these names are printed with the cluster's notices.

@@ -18,7 +18,7 @@ use super::failure::Failure;
 use super::output::{Cell, Output, Page, Style};
 use crate::client::api::{self, ClusterView, NodeView, Object};
 use crate::client::{CallError, Client};
-use certificate::{Certificate, impairment};
+use certificate::Certificate;
 
 pub(super) use certificate::public_certificates;
 
@@ -66,7 +66,7 @@ impl State {
     fn of(cluster: &ClusterView, answers: bool) -> Self {
         match cluster.tolerance() {
             _ if !answers || cluster.leader().is_none() => Self::NoQuorum,
-            _ if impairment(cluster).is_some() => Self::Impaired,
+            _ if cluster.impairment().is_some() => Self::Impaired,
             _ if certificate::lacks_public(cluster) => Self::Untrusted,
             Some(tolerance @ 1..) => Self::Healthy { tolerance },
             _ if cluster.single_server().backups_current() == Some(true) => Self::Healthy { tolerance: 0 },
@@ -111,7 +111,7 @@ impl State {
                 Cell::new("degraded: only one node votes; `usher join` adds nodes").styled(Style::Warning)
             }
             Self::Impaired => {
-                Cell::new(format!("degraded: {}", impairment(cluster).unwrap_or_default())).styled(Style::Bad)
+                Cell::new(format!("degraded: {}", cluster.impairment().unwrap_or_default())).styled(Style::Bad)
             }
             Self::Untrusted => Cell::new("degraded: a public name has no valid certificate").styled(Style::Bad),
             Self::Sealed => Cell::new("degraded: sealed nodes answer no calls").styled(Style::Warning),
@@ -318,29 +318,28 @@ mod tests {
 
     #[test]
     fn an_expired_certificate_degrades_a_healthy_cluster() {
-        let cluster = |at: &str| {
-            let until = "2026-12-22T10:00:00.000Z";
-            ClusterView::from(json!({"leader": 1, "tolerance": 1, "voters": 3, "at": at, "certified_until": until}))
+        let cluster = |at: &str, impairment: Option<&str>| {
+            ClusterView::from(json!({
+                "leader": 1, "tolerance": 1, "voters": 3, "at": at,
+                "certified_until": "2026-12-22T10:00:00.000Z", "impairment": impairment,
+            }))
         };
-        let health_at = |at| {
-            let cluster = cluster(at);
-            let state = State::of(&cluster, true);
-            (state.exit_code(), table(Page::plain(), &cluster, state))
+        let health = |cluster: &ClusterView| {
+            let state = State::of(cluster, true);
+            (state.exit_code(), table(Page::plain(), cluster, state))
         };
-        let (code, text) = health_at("2026-11-01T10:00:00.000Z");
+        let (code, text) = health(&cluster("2026-11-01T10:00:00.000Z", None));
         assert_eq!(code, 0);
         assert!(text.contains("certified until  2026-12-22 10:00Z\n"), "{text}");
-        let (code, text) = health_at("2026-12-02T10:00:00.000Z");
+        let (code, text) = health(&cluster("2026-12-02T10:00:00.000Z", None));
         assert_eq!(code, 0, "it is still good");
-        assert!(
-            text.contains("2026-12-22 10:00Z, in 20 days: ") && text.contains("usher key certify"),
-            "{text}"
-        );
-        let (code, text) = health_at("2026-12-22T10:00:00.000Z");
+        assert!(text.contains("2026-12-22 10:00Z, in 20 days\n"), "{text}");
+        let expired = cluster("2026-12-22T10:00:00.000Z", Some("the certificate has expired"));
+        let (code, text) = health(&expired);
         assert_eq!(code, 2);
         assert!(text.contains("degraded: the certificate has expired"), "{text}");
-        assert!(text.contains("usher key install"), "{text}");
-        assert_eq!(State::of(&cluster("2026-12-22T10:00:00.000Z"), false).exit_code(), 3);
+        assert!(text.contains("2026-12-22 10:00Z, expired\n"), "{text}");
+        assert_eq!(State::of(&expired, false).exit_code(), 3);
     }
 
     #[test]

@@ -15,8 +15,8 @@
 //! | object | its type | an object without members; see [`Object::exists`] |
 //!
 //! Two more methods distinguish the cases that these results merge. For a list or a map, such as `units`, `has_units()`
-//! is true if the server sent one, even an empty one. For a member that can be `null`, such as `impairment`,
-//! `lacks_impairment()` is true if the server omitted the member, for example because its release is older.
+//! is true if the server sent one, even an empty one. For a member that can be `null`, such as `before`,
+//! `lacks_before()` is true if the server omitted the member.
 
 use std::collections::BTreeMap;
 use std::fmt;

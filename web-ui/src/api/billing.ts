@@ -21,8 +21,8 @@ export const hasOffers = (sold: LicenseBilling) =>
   Boolean(sold.renewal) ||
   Boolean(sold.top_ups) ||
   sold.can_add_seats ||
-  sold.upgrades?.length > 0 ||
-  sold.early_renewal_prices?.length > 0 ||
+  sold.upgrades.length > 0 ||
+  sold.early_renewal_prices.length > 0 ||
   sold.waits_for_first_use;
 
 const readSubscriptions = (cursor?: string, state?: SubscriptionState) =>

@@ -115,9 +115,7 @@ async function licensesOfKey(key: string): Promise<License[]> {
     params: { header: { 'License-Key': key }, query: { search: key.slice(-2), sort: 'created' } },
   });
   if ((await answer).response.status === 400) return [];
-  const { items } = await body(answer);
-  // Nodes of version 0.1 ignore the header.
-  return items.filter((license) => [license, license.previous_key].some((one) => one && key.endsWith(one.key_hint)));
+  return (await body(answer)).items;
 }
 
 /**

@@ -27,11 +27,7 @@ export function readFile(file: File): Promise<string> {
 
 export async function previewTable(body: TableRequest): Promise<Preview> {
   try {
-    const preview = await sendChange(() => api.POST('/api/v1/imports/preview', { body }));
-    // During an upgrade, a node of 0.4.0 may answer without these lists.
-    preview.report.questions ??= [];
-    preview.report.effects ??= [];
-    return preview;
+    return await sendChange(() => api.POST('/api/v1/imports/preview', { body }));
   } catch (error) {
     if (!(error instanceof Problem && error.status === 413)) throw error;
     throw invalid("the file is too large for a proxy in front of usher; raise the proxy's limit, or split the file");

@@ -93,10 +93,7 @@ const ZONE_RETRY_MS = 2000;
 
 const requestTimeZone = () => request('/time-zone').catch(() => null);
 
-/**
- * Reads the vendor's time zone, and retries until the cluster answers. A node of release 0.2.0 answers 404, which
- * means UTC.
- */
+/** Reads the vendor's time zone, and retries until the cluster answers. */
 async function readTimeZone(requested = requestTimeZone()) {
   const answer = await requested;
   if (answer?.ok) {

@@ -72,7 +72,7 @@ export function BillingActions({
             Keep subscription
           </Button>
         )}
-        {isBuyer && (sold.can_buy || sold.early_renewal_prices?.length > 0) && (
+        {isBuyer && (sold.can_buy || sold.early_renewal_prices.length > 0) && (
           <BuyButton license={license} sold={sold} />
         )}
         {isBuyer && <OneTimeActions license={license} sold={sold} />}
@@ -113,7 +113,7 @@ export function BillingActions({
 function BuyButton({ license, sold }: { license: License; sold: LicenseBilling }) {
   const navigate = useNavigate();
   const { subscription, source } = sold;
-  const early = choosePrice(sold.early_renewal_prices ?? [], {});
+  const early = choosePrice(sold.early_renewal_prices, {});
   const { price, seats } = subscription ?? { price: early, seats: boughtSeats(license.seats) };
   const asBefore = price && { plan: license.plan.code, seats, interval: periodOf(price), currency: price.currency };
   const search = { product: license.product.code, license: license.id, ...asBefore };

@@ -112,10 +112,15 @@ function Cost({ preview }: { preview: Preview }) {
   );
 }
 
-function Losses(losses: Preview['losses']) {
-  const { seats, seats_in_use, seats_over, holders, assigned_over, entitlements } = losses;
-  // A node of an earlier release sends no warnings.
-  const { warnings = [] } = losses as Partial<typeof losses>;
+function Losses({
+  seats,
+  seats_in_use,
+  seats_over,
+  holders,
+  assigned_over,
+  entitlements,
+  warnings,
+}: Preview['losses']) {
   if (seats_over + assigned_over + entitlements.length + warnings.length === 0) return null;
   return (
     <Callout tone="warn" title="What your team loses">

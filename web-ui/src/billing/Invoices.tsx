@@ -7,8 +7,8 @@ import { QueryResult } from '../ui/QueryResult';
 import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
 
-/** The total, with the part that earlier credit pays. A node of release 0.4.0 sends no `amount_due`. */
-function amountText({ total, amount_due = total, status, currency }: Schemas['Invoice']): string {
+/** The total, with the part that earlier credit pays. */
+function amountText({ total, amount_due, status, currency }: Schemas['Invoice']): string {
   if (total < 0) return `${money(-total, currency)} for later invoices`;
   if (amount_due >= total) return money(total, currency);
   const rest = `${money(amount_due, currency)}${status === 'open' ? ' due' : ''}`;

@@ -1,10 +1,8 @@
 // All money received: this month's and last month's totals, and a plot of twelve months in one currency at a time.
-import { SegmentedControl, Text } from '@mantine/core';
-import { useQuery } from '@tanstack/react-query';
+import { SegmentedControl } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { Schemas } from '../api/client';
-import { queries } from '../api/queries';
 import { monthName } from '../format/invoice';
 import { decimalsOf, money, sumText } from '../format/price';
 import { BARS_HEIGHT, Bars } from '../plots/Bars';
@@ -21,9 +19,6 @@ const KINDS = [
   { of: 'licenses', name: 'Licenses paid once' },
   { of: 'additions', name: 'Add-ons and upgrades' },
 ] as const;
-
-/** The cluster version from which the invoices of subscriptions are recorded. */
-const WITH_SUBSCRIPTIONS = 5;
 
 const short = new Intl.DateTimeFormat('en-GB', { month: 'short', timeZone: 'UTC' });
 
@@ -52,10 +47,8 @@ export function MoneyReceived({
   statistics: Schemas['SalesFigures'];
   onOverview?: boolean;
 }) {
-  // A node of release 0.4.0 sends no `received`.
-  const { received = [], monthly_revenue } = statistics;
+  const { received, monthly_revenue } = statistics;
   const [chosen, choose] = useState<string>();
-  const version = useQuery(queries.cluster).data?.cluster_version ?? WITH_SUBSCRIPTIONS;
   // Amounts in different currencies cannot be compared, so the one with the most months of sales comes first.
   const busy = ({ months }: Received) => months.filter(({ total }) => total > 0).length;
   const all = [...received].sort((one, other) => busy(other) - busy(one));
@@ -104,11 +97,6 @@ export function MoneyReceived({
         )}
       </div>
       {shown && <Months {...shown} />}
-      {version < WITH_SUBSCRIPTIONS && monthly_revenue.length > 0 && (
-        <Text size="xs" c="dimmed" mt="xs">
-          Subscriptions are left out until the upgrade of the cluster is finished.
-        </Text>
-      )}
     </Panel>
   );
 }

@@ -10,7 +10,6 @@ function allowanceText(terms?: Schemas['AllowanceTerms'] | null): string {
   return allowance === null ? 'unlimited' : `${grouped(allowance)} ${EACH[period]}`;
 }
 
-// A node of an earlier release sends neither member.
 export function NewAllowances({ meters = [], backdated }: Partial<Schemas['ChangePreview']>) {
   return (
     <>

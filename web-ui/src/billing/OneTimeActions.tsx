@@ -36,7 +36,7 @@ export function OneTimeActions({ license, sold }: { license: License; sold: Lice
           Add {seatNoun(license)}s
         </Button>
       )}
-      {sold.upgrades?.map((upgrade) => (
+      {sold.upgrades.map((upgrade) => (
         <Upgrade key={upgrade.plan_id} license={license} upgrade={upgrade} price={choosePrice(upgrade.prices, wish)} />
       ))}
       {dialog === `more:${id}` && offer && price && (

@@ -7,7 +7,7 @@ export type CheckedOffer = Offer & { inactive_prices?: string[] };
 
 type Checked = Pick<CheckedOffer, 'kind' | 'prices' | 'renewal_prices' | 'updates_days' | 'inactive_prices'>;
 
-export const allPrices = ({ prices, renewal_prices, upgrades = [] }: Offer) => [
+export const allPrices = ({ prices, renewal_prices, upgrades }: Offer) => [
   ...prices,
   ...renewal_prices,
   ...upgrades.map(({ price }) => price),

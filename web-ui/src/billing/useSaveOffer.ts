@@ -9,7 +9,7 @@ import { newTopUpPrice, topUpDrafts } from './topUpDrafts';
 
 export function toValues(offer: Offer, inactive?: string[]) {
   const set = (stored: Price[]) => priceSet(stored, inactive, offer.prices[0]?.currency);
-  const upgrades = offer.upgrades ?? [];
+  const upgrades = offer.upgrades;
   const from = (plan: string) => upgrades.filter(({ from_plan }) => from_plan === plan).map(({ price }) => price);
   return {
     kind: offer.kind,
@@ -94,14 +94,12 @@ export function useSaveOffer(stored: Offer, known: Price[], planHasDays: boolean
       const sent = { ...offer, ...((top_ups.length > 0 || stored.top_ups) && { top_ups }) };
       const saved = await api.PUT('/api/v1/plans/{id}/offer', { params: { path, header }, body: sent });
       if (saved.error || planHasDays || !offer.updates_days) return saved;
-      // Store the days of updates in the plan too, so that they also apply to licenses that are not bought. During a
-      // cluster upgrade the server rejects this field, and that error is ignored.
+      // Store the days of updates in the plan too, so that they also apply to licenses that are not bought.
       const changed = await api.PATCH('/api/v1/plans/{id}', {
         params: { path },
         body: { updates_days: offer.updates_days },
       });
-      const isDone = !changed.error || changed.error.errors?.some(({ field }) => field === 'updates_days');
-      return isDone ? saved : { error: changed.error, response: changed.response };
+      return changed.error ? { error: changed.error, response: changed.response } : saved;
     },
     successMessage: () => 'The offer was saved.',
     onDone,

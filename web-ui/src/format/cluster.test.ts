@@ -18,6 +18,7 @@ const cluster = (facts: Partial<Cluster>) =>
     voters: 3,
     tolerance: 1,
     nodes: nodes(null, 120, 80),
+    notices: [],
     ...facts,
   }) as Cluster;
 

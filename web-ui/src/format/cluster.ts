@@ -31,11 +31,10 @@ export function isImpaired(cluster: Cluster): boolean {
 /** Whether a node has a certificate. A node without one reports the start of 1970 as the expiry. */
 export const isCertified = (until: string): boolean => Date.parse(until) > 0;
 
-export const isCertificateExpired = ({ certified_until, at, system_time }: Cluster) =>
+const isCertificateExpired = ({ certified_until, at, system_time }: Cluster) =>
   Date.parse(certified_until) <= Math.max(Date.parse(at), Date.parse(system_time ?? at));
 
-/** A node of the previous release sends no notices. */
-const hasNotices = ({ notices, clock_notice }: Partial<Cluster>) => Boolean(notices?.length || clock_notice);
+const hasNotices = ({ notices, clock_notice }: Cluster) => Boolean(notices.length || clock_notice);
 
 interface Health {
   tone: Tone;

@@ -1,7 +1,7 @@
 // Labels for the kinds of license. The server decides what a license counts.
 import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
-import { isUnlimited, seatCount, seatNoun } from './seats';
+import { isUnlimited, seatCount } from './seats';
 import { countsText } from './units';
 
 export type Kind = Schemas['LicenseKind'];
@@ -17,26 +17,12 @@ export const KINDS: { [kind in Kind]: { name: string; counted: string; hasSessio
 };
 
 /**
- * The kind of a license. During an upgrade, a node of release 0.3.0 can answer, which sends neither `kind` nor a
- * count.
- */
-export const kindOf = ({ kind, seat }: { kind?: Kind; seat?: License['seat'] }): Kind =>
-  kind ?? (seat === 'activation' ? 'activation' : 'floating');
-
-export const countOf = (license: License): Count =>
-  license.count ?? {
-    used: license.seats.in_use,
-    limit: license.seats.limit,
-    text: `${license.seats.in_use} of ${seatCount(license.seats.limit, seatNoun(license))}`,
-  };
-
-/**
  * The kind whose limit is shown. For a license with both units and named seats, this is `named` if the named seats are
  * closest to their limit.
  */
-export const scarceKind = (license: License) => (countOf(license).unit === 'named seats' ? 'named' : kindOf(license));
+export const scarceKind = (license: License) => (license.count.unit === 'named seats' ? 'named' : license.kind);
 
-export const hasSessions = (of: Parameters<typeof kindOf>[0]) => KINDS[kindOf(of)].hasSessions;
+export const hasSessions = ({ kind }: { kind: Kind }) => KINDS[kind].hasSessions;
 
 /** The part of the limit that is taken, from 0 to 1. */
 export const shareOf = ({ used, limit }: Pick<Count, 'used' | 'limit'>) =>

@@ -4,7 +4,7 @@ import type { Schemas } from '../api/client';
 import type { AllItems, License, Plan } from '../api/queries';
 import { lostMeters, meterEffects, meterLines, type PlanMeters } from '../meters/text';
 import { entitlementsText } from './entitlements';
-import { type Count, countOf, includedText } from './kinds';
+import { type Count, includedText } from './kinds';
 import { PLAN_SETTINGS } from './planSettings';
 import { quantity } from './refusal';
 import { countsComputers, seatCount, seatNoun, seatNumber } from './seats';
@@ -165,7 +165,7 @@ export function reviewOf(
     effects.push(`The plan's price then buys ${seatCount(seats, seatNoun(plan))}.`);
   if (standing.length === 0) return [...effects, 'The plan has no licenses yet.'];
   if (trial_seconds !== undefined) {
-    const running = standing.reduce((sum, license) => sum + countOf(license).used, 0);
+    const running = standing.reduce((sum, license) => sum + license.count.used, 0);
     const kept =
       running > 0
         ? ` ${quantity(running, 'running trial')} ${running === 1 ? 'keeps its end' : 'keep their ends'}.`
@@ -202,7 +202,7 @@ export function reviewOf(
   }
   if (change.units) {
     const isOver = ({ unit = '', used }: Count) => used > (change.units?.[unit]?.amount ?? used);
-    const over = standing.map(countOf).filter(isOver).length;
+    const over = standing.map(({ count }) => count).filter(isOver).length;
     effects.push('A license with its own amount of a unit keeps that.');
     if (over > 0) effects.push(`Otherwise, at least ${counted(over)} will be over the limit, and start nothing new.`);
   }

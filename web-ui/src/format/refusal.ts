@@ -17,12 +17,6 @@ export const REASONS: { [reason in Reason]: string } = {
   other: 'Another reason',
 };
 
-/**
- * The title of a refusal, which the server words for the kind of license. A node of release 0.3.0 sends only the
- * reason.
- */
-export const refusalTitle = ({ title, reason }: { title?: string; reason: Reason }) => title ?? REASONS[reason];
-
 /** The name for a computer that reported none. A part of its holder's id distinguishes it from others. */
 export const unnamedComputer = (holder: string) => `Unnamed computer ${holder.slice(4, 10)}`;
 

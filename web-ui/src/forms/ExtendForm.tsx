@@ -1,6 +1,6 @@
 // Changes the end of a license: by a year or a month, to a date, or to none.
 import { Radio, Stack } from '@mantine/core';
-import { api, body, type Schemas } from '../api/client';
+import { api, type Schemas } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { StripeSetsEnd } from '../billing/StripeSetsEnd';
@@ -24,29 +24,14 @@ function extension(license: License, choice: Choice, date: string): [string | nu
   return [extendedUntil(license, choice === '1y' ? 12 : 1), { by: choice }];
 }
 
-/**
- * Extends the license. Until a cluster upgrade is finished, the server refuses a duration, so the previewed date is
- * sent instead.
- */
-async function extend(license: License, request: Schemas['Extension'], until: string | null, key: string) {
-  const path = { id: license.id };
-  const send = (body: Schemas['Extension'], key: string) =>
-    api.POST('/api/v1/licenses/{id}/extend', { params: { path, header: { 'Idempotency-Key': key } }, body });
-  const answer = await send(request, key);
-  if (!request.by || !until || answer.error?.code !== 'INVALID_REQUEST') return answer;
-  // If another person has changed the end, the date could shorten the license.
-  const expires_at = endOfDay(until);
-  const { expires_at: current } = await body(api.GET('/api/v1/licenses/{id}', { params: { path } }));
-  return current === license.expires_at || current === expires_at ? send({ expires_at }, `${key}-date`) : answer;
-}
-
 export function ExtendForm({ license, onClose }: { license: License; onClose: () => void }) {
   const before = dateInputValue(license.expires_at);
   const first: Choice = before ? '1y' : 'date';
   const [{ choice, date }, setEnd] = useDraftValue({ choice: first as Choice, date: before });
   const [until, request] = extension(license, choice, date);
   const save = useSave({
-    send: (sent: typeof request, header) => extend(license, sent, until, header['Idempotency-Key']),
+    send: (body: typeof request, header) =>
+      api.POST('/api/v1/licenses/{id}/extend', { params: { path: { id: license.id }, header }, body }),
     successMessage: ({ expires_at }) =>
       expires_at ? `The license ends on ${dateText(expires_at)}.` : 'The license never ends.',
     onDone: onClose,

@@ -22,7 +22,7 @@ import { ActivationSettings, ForeverWarning, OfflineFor } from './plan/Activatio
 import { KindChoice } from './plan/KindChoice';
 import { SessionSettings } from './plan/SessionSettings';
 import { toUnitValues, UNIT_CHECKS } from './plan/unitValues';
-import { changeOf, hasActivations, newTerms, PRESETS, toValues, type Values } from './plan/values';
+import { changeOf, hasActivations, PRESETS, toTerms, toValues, type Values } from './plan/values';
 import { SeatsInput } from './SeatsInput';
 import { SuggestedInput } from './SuggestedInput';
 import { useConflict } from './useConflict';
@@ -80,7 +80,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
           })
         : api.POST('/api/v1/plans', {
             params: { header },
-            body: { product: props.product.id, code: (code ?? codeFor(name)).trim(), ...newTerms(form.values) },
+            body: { product: props.product.id, code: (code ?? codeFor(name)).trim(), ...toTerms(form.values) },
           });
     },
     successMessage: ({ name, site_notices = [] }) =>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../api/queries';
-import { changeOf, newTerms, toValues } from '../forms/plan/values';
+import { changeOf, toTerms, toValues } from '../forms/plan/values';
 import { meterEffects, meterLines, meterReason, type PlanMeters } from './text';
 import { NEW_METER } from './values';
 
@@ -20,9 +20,8 @@ test('a change keeps the meters that were not edited', () => {
   expect(changeOf(plan, { ...values, meters: [] })).toEqual({ meters: {} });
 });
 
-test('a new plan names meters only if it has some, and those of a trial are unlimited', () => {
-  expect(newTerms(toValues()).meters).toBeUndefined();
-  const trial = newTerms({ ...toValues(), kind: 'trial', meters: [{ ...NEW_METER, name: 'pages', allowance: 5 }] });
+test('the meters of a new trial are unlimited', () => {
+  const trial = toTerms({ ...toValues(), kind: 'trial', meters: [{ ...NEW_METER, name: 'pages', allowance: 5 }] });
   expect(trial.meters).toEqual({ pages: { allowance: null, period: 'month' } });
 });
 

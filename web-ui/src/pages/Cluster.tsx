@@ -6,7 +6,7 @@ import { api } from '../api/client';
 import { type Cluster, type NodeFacts, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
-import { clusterHealth, isCertificateExpired, isCertified, isFormerLeader, nodeName } from '../format/cluster';
+import { clusterHealth, isCertified, isFormerLeader, nodeName } from '../format/cluster';
 import { quantity } from '../format/refusal';
 import { sizeText } from '../format/size';
 import { dateText, dateTimeText, withReadableTimes } from '../format/time';
@@ -26,12 +26,6 @@ import { Backups } from './cluster/Backups';
 import { Limits } from './cluster/Limits';
 import { PublicNames } from './cluster/PublicNames';
 import { Upgrade } from './cluster/Upgrade';
-
-const RENEWAL_DUE_MS = 30 * 86_400_000;
-
-/** Whether the certificate expires soon. Needed only for a node of an earlier release; later releases send a notice. */
-const isRenewalDue = ({ site, certified_until, ends }: Cluster) =>
-  !ends && !site && isCertified(certified_until) && Date.parse(certified_until) - Date.now() < RENEWAL_DUE_MS;
 
 export function Page() {
   const cluster = useQuery(queries.cluster);
@@ -56,17 +50,7 @@ export function Page() {
                   {more}
                 </Text>
               </Panel>
-              {isRenewalDue(view) && (
-                <Callout
-                  tone="warn"
-                  title={`The cluster's certificate ${isCertificateExpired(view) ? 'has expired' : 'expires soon'}`}
-                >
-                  Without it, no seat can be taken. Create a new certificate with `usher key certify` on the machine
-                  that has the root key, and install it on each node with `usher key install`.
-                </Callout>
-              )}
-              {/* A node of the previous release sends no notices. */}
-              {(view as Partial<typeof view>).notices?.map((notice) => (
+              {view.notices.map((notice) => (
                 <Callout key={notice} tone="warn" title="The cluster needs your attention">
                   {withReadableTimes(notice)}
                 </Callout>
@@ -86,7 +70,7 @@ export function Page() {
                   wide={['Queue']}
                   facts={{
                     Leader: view.leader == null || isFormerLeader(view) ? 'none' : nodeName(view, view.leader),
-                    Epoch: view.epoch ?? 0,
+                    Epoch: view.epoch,
                     Term: view.term.toLocaleString('en'),
                     'Last log entry': view.last_log.toLocaleString('en'),
                     'Entries to apply': view.lag.toLocaleString('en'),
@@ -97,7 +81,7 @@ export function Page() {
                     'Certificate expires': isCertified(view.certified_until)
                       ? dateText(view.certified_until, UTC)
                       : 'No certificate',
-                    ...(view.former_names?.length ? { 'Former names': view.former_names.join(', ') } : {}),
+                    ...(view.former_names.length ? { 'Former names': view.former_names.join(', ') } : {}),
                     Version: `usher ${view.version}`,
                     'Cluster version': view.cluster_version,
                   }}

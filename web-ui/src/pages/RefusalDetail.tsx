@@ -5,7 +5,6 @@ import { queries, type Session } from '../api/queries';
 import { type RefusalView, refusals } from '../api/refusals';
 import { usePermissions } from '../auth/login';
 import { Computers } from '../computers/Computers';
-import { refusalTitle } from '../format/refusal';
 import { countsComputers } from '../format/seats';
 import { dateTimeText, durationText } from '../format/time';
 import { AssignSeatToRefused } from '../seats/AssignSeat';
@@ -45,7 +44,7 @@ function Shown({ refusal }: { refusal: RefusalView }) {
   const freed = isOwn ? 'One of their sessions ends by' : 'A seat is free by';
   return (
     <PageLayout
-      title={refusalTitle(refusal)}
+      title={refusal.title}
       about={
         <>
           for{' '}

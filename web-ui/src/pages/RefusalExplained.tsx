@@ -10,7 +10,6 @@ import { type Explanation, refusals } from '../api/refusals';
 import { useAccount, usePermissions } from '../auth/login';
 import { BuyMoreButton } from '../billing/BuyMoreButton';
 import { hasSessions, isFull } from '../format/kinds';
-import { refusalTitle } from '../format/refusal';
 import { countsComputers, seatNumber } from '../format/seats';
 import { dateTimeText, durationText } from '../format/time';
 import { countsText } from '../format/units';
@@ -61,7 +60,7 @@ function Shown({ explanation }: { explanation: Explanation }) {
     <div className="inside">
       {refusal && <ForVendor id={refusal} />}
       <p className="say">
-        <b>{refusalTitle(explanation)}.</b>
+        <b>{explanation.title}.</b>
       </p>
       <div className="dim small">
         {product} {plan}, {dateTimeText(at)}

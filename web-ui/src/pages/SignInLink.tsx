@@ -50,13 +50,12 @@ function Ended() {
 
 type Preview = Schemas['SignInLinkPreview'];
 
-const offered = (link: Preview) => (link.opens ? [link.account, ...link.purchases] : (link.purchases ?? []));
+const offered = (link: Preview) => (link.opens ? [link.account, ...link.purchases] : link.purchases);
 const licensesText = ({ licenses }: Preview['account']) => licenses.join(', ') || 'the account';
 const originText = ({ name, created_at }: Preview['account']) => `${name}, ${dateText(created_at)}`;
 
 function Confirm({ secret, link }: { secret: string; link: Preview }) {
-  // A server of an earlier release sends only the address and the next page.
-  const { email, signs_in = true, leaves_team, opens, purchases = [] } = link;
+  const { email, signs_in, leaves_team, opens, purchases } = link;
   const mustChoose = opens && purchases.length > 0;
   const { redeemed } = useSearch({ from: '/sign-in-link' });
   const [code, setCode] = useState('');
@@ -68,7 +67,7 @@ function Confirm({ secret, link }: { secret: string; link: Preview }) {
     mutationFn: async () => {
       const account = mustChoose ? offered(link).find(({ id }) => chosen.includes(id))?.id : undefined;
       const added = chosen.filter((id) => id !== account);
-      const claim = { secret, purchases: added, account: account ?? link.account?.id };
+      const claim = { secret, purchases: added, account: account ?? link.account.id };
       if (added.length > 0) await body(api.POST('/api/v1/sign-in/link/claim', { body: claim }));
       const login = { secret, account, totp: code.trim() || undefined, leave_team: leaves || undefined };
       if (signs_in) await body(api.POST('/api/v1/sign-in/link/finish', { body: login }));

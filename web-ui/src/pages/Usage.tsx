@@ -19,7 +19,6 @@ import { api, body } from '../api/client';
 import type { License } from '../api/queries';
 import { ActivationsPlot } from '../computers/ActivationsPlot';
 import type { UsageFilters } from '../filters';
-import { kindOf } from '../format/kinds';
 import { quantity } from '../format/refusal';
 import { countsComputers, isUnlimited } from '../format/seats';
 import { dateText, dateTimeText, durationText } from '../format/time';
@@ -89,7 +88,7 @@ function OfLicense({ license }: { license: License }) {
   const asked = { from: startOfPeriod(days) };
   const isActivated = countsComputers(license);
   // With any number of seats, only the units can be scarce.
-  const isPool = kindOf(license) === 'units' && isUnlimited(license.seats.limit);
+  const isPool = license.kind === 'units' && isUnlimited(license.seats.limit);
   const needsPeaks = license.at_site || (!isActivated && !isPool);
   const peaks = useQuery({ ...statisticQuery<Peaks>(id, 'peaks', asked), enabled: needsPeaks });
   return (

@@ -10,18 +10,13 @@ type RulesChange = Partial<Omit<Rules, 'version' | 'warnings'>>;
 export function useSaveRules(license: string, base: Rules, onDone?: () => void) {
   const client = useQueryClient();
   return useSave({
-    send: async (change: RulesChange, header) => {
+    send: (change: RulesChange, header) => {
       const { version, warnings: _, ...rest } = base;
-      const put = (more: RulesChange) =>
-        api.PUT('/api/v1/licenses/{id}/rules', {
-          params: { path: { id: license }, header },
-          body: { ...rest, ...more, ...change, if_version: version },
-        });
-      if (version > 0) return put({});
-      // New rule sets use `combine`. During an upgrade from a release without it, the server refuses the field, so
-      // retry without.
-      const answer = await put({ combine: true });
-      return answer.error?.errors?.some(({ field }) => field === 'combine') ? put({}) : answer;
+      return api.PUT('/api/v1/licenses/{id}/rules', {
+        params: { path: { id: license }, header },
+        // New rule sets use `combine`.
+        body: { ...rest, combine: version === 0 || rest.combine, ...change, if_version: version },
+      });
     },
     successMessage: () => 'The rules were saved. They apply to new requests.',
     onDone: (saved) => {

@@ -20,7 +20,6 @@ import { computerName } from '../format/computers';
 import { licenseName } from '../format/license';
 import { requestId } from '../format/pasted';
 import { ROLES } from '../format/person';
-import { refusalTitle } from '../format/refusal';
 import { dateTimeText } from '../format/time';
 import { CONSOLE_PAGES } from './navigation';
 
@@ -45,9 +44,9 @@ function useHits(found: Found | undefined): Hit[] {
   const navigate = useNavigate();
   if (!found) return [];
   return [
-    ...found.refusals.map(({ id, reason, title, customer_name, at }) => ({
+    ...found.refusals.map(({ id, title, customer_name, at }) => ({
       key: id,
-      name: `${refusalTitle({ reason, title })}: ${customer_name}`,
+      name: `${title}: ${customer_name}`,
       about: `Refusal, ${dateTimeText(at)}`,
       icon: IconBan,
       open: () => navigate({ to: '/refusals/$id', params: { id } }),

@@ -151,9 +151,8 @@ export function VendorSites({ mayIssue }: { mayIssue: boolean }) {
   );
 }
 
-/** A node of the previous release sends no notices. */
-function Notices({ customer, notices }: { customer: string; notices?: string[] }) {
-  if (!notices?.length) return null;
+function Notices({ customer, notices }: { customer: string; notices: string[] }) {
+  if (notices.length === 0) return null;
   return (
     <Callout tone="warn" title={`The grant of ${customer} differs from its licenses`}>
       <ul>

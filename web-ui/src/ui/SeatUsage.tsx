@@ -1,7 +1,7 @@
 // How much of a limit is taken, as a bar and in words.
 import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
-import { type Count, countOf, KINDS, scarceKind, shareOf } from '../format/kinds';
+import { type Count, KINDS, scarceKind, shareOf } from '../format/kinds';
 import { isUnlimited, seatNumber } from '../format/seats';
 
 export function Counted({ count, more }: { count: Count; more?: string }) {
@@ -23,7 +23,7 @@ export function SeatUsage({ inUse: used, limit }: { inUse: number; limit: number
 
 /** The seat or unit count that is closest to its limit, and how many requests wait. */
 export function LicenseCount({ license }: { license: License }) {
-  return <Counted count={countOf(license)} more={license.waiting ? `${license.waiting} waiting` : undefined} />;
+  return <Counted count={license.count} more={license.waiting ? `${license.waiting} waiting` : undefined} />;
 }
 
 /** `LicenseCount` as an entry of a `FactList`. */

@@ -1,7 +1,6 @@
 // The columns of every list of refusals.
 import { Link } from '@tanstack/react-router';
 import type { Refusal } from '../api/refusals';
-import { refusalTitle } from '../format/refusal';
 import { Requester } from './Requester';
 import { Status } from './Status';
 import type { Column } from './Table';
@@ -12,7 +11,7 @@ export const refusalColumns: Column<Refusal>[] = [
     label: 'Why',
     cell: (refusal) => (
       <Link to="/refusals/$id" params={{ id: refusal.id }}>
-        <Status tone="bad">{refusalTitle(refusal)}</Status>
+        <Status tone="bad">{refusal.title}</Status>
       </Link>
     ),
   },
@@ -37,6 +36,6 @@ export const refusalColumns: Column<Refusal>[] = [
 
 /** For one license in the customer portal, which has no page for a refusal. */
 export const portalRefusalColumns: Column<Refusal>[] = [
-  { label: 'Why', cell: (refusal) => <Status tone="bad">{refusalTitle(refusal)}</Status> },
+  { label: 'Why', cell: (refusal) => <Status tone="bad">{refusal.title}</Status> },
   ...refusalColumns.filter(({ label }) => label !== 'Why' && label !== 'License'),
 ];

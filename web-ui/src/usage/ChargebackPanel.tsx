@@ -73,9 +73,9 @@ const UNITS_LISTED = 6;
 
 function Rows({ chargeback }: { chargeback: Chargeback }) {
   const { by, items, complete } = chargeback;
-  const units = [...chargeback.units, ...(chargeback.features ?? [])];
-  const hoursOf = (row: Row, unit: string) => row.unit_hours[unit] ?? row.feature_hours?.[unit] ?? 0;
-  const expired = items.reduce((all, { expired_sessions = 0 }) => all + expired_sessions, 0);
+  const units = [...chargeback.units, ...chargeback.features];
+  const hoursOf = (row: Row, unit: string) => row.unit_hours[unit] ?? row.feature_hours[unit] ?? 0;
+  const expired = items.reduce((all, { expired_sessions }) => all + expired_sessions, 0);
   if (chargeback.at_site) return <EmptyState title="Only the site has names" />;
   if (items.length === 0) return <EmptyState title="No sessions in this period" />;
   const sum = (unit: string) => items.reduce((all, row) => all + hoursOf(row, unit), 0);

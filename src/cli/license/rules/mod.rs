@@ -159,7 +159,6 @@ enum Effect {
     /// Limit all matching requests to N in total
     Maximum,
     /// Limit each user, host or project to N; needs --per
-    #[value(alias = "maximum_each")]
     MaximumEach,
     /// Give the priority N in the queue, from -100 to 100
     Priority,
@@ -170,7 +169,6 @@ enum Effect {
 #[derive(Debug, Clone, Copy, ValueEnum)]
 enum Per {
     User,
-    #[value(alias = "system_user")]
     SystemUser,
     Host,
     Project,
@@ -312,7 +310,7 @@ struct Test {
     groups: Vec<String>,
 
     /// The client's IP address
-    #[arg(long, alias = "network")]
+    #[arg(long)]
     address: Option<String>,
 
     /// The user's name in the operating system
@@ -390,7 +388,7 @@ impl Rules {
         members.remove("warnings");
         members.insert("if_version".to_owned(), json!(present.version()));
         if let Some(consent) = consent {
-            consequence(preview(client, &license, &rules).await?.as_ref(), is_removal).confirm(consent)?;
+            consequence(&preview(client, &license, &rules).await?, is_removal).confirm(consent)?;
         }
         let saved = client.call(api::set_rules(&license, &rules)).await?;
         if is_replaced && has_removed_users(&present) && !has_removed_users(&saved) {

@@ -99,17 +99,6 @@ export const toTerms = (values: Values) => ({
   meters: meterTerms(values),
 });
 
-/** The terms of a new plan. A node of an earlier release would refuse the offline start, the days of updates and the meters even if they are off. */
-export function newTerms(values: Values) {
-  const all = toTerms(values);
-  const terms = {
-    ...all,
-    updates_days: all.updates_days ?? undefined,
-    meters: values.meters.length > 0 ? all.meters : undefined,
-  };
-  return 'offline_start' in terms && !terms.offline_start ? { ...terms, offline_start: undefined } : terms;
-}
-
 /** The terms that differ from the plan's. */
 export function changeOf(plan: Plan, values: Values): Schemas['PlanChange'] {
   const before: { [field: string]: unknown } = toTerms(toValues(plan));

@@ -188,7 +188,7 @@ function Existing({ chosen }: { chosen: Chosen }) {
         const keepable = all.filter(({ license, sold }) =>
           sold.can_buy
             ? price && license.seat === offer.seat
-            : sold.early_renewal_prices?.some(({ id }) => id === price?.id) &&
+            : sold.early_renewal_prices.some(({ id }) => id === price?.id) &&
               (price?.whole_plan || seats === boughtSeats(license.seats)),
         );
         const kept = keepable.find(({ license }) => !named || license.id === named);

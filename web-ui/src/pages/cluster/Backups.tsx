@@ -16,7 +16,6 @@ export function Backups({ mayChange }: { mayChange: boolean }) {
     send: (_: undefined, header) => api.POST('/api/v1/cluster/backups', { params: { header } }),
     successMessage: () => 'The backup has started.',
   });
-  // Nodes of an earlier release do not have this call.
   if (!data) return null;
   const { last_good, warnings, nodes } = data;
   const destinations = [...new Set(nodes.flatMap(({ destination }) => destination ?? []))];

@@ -21,7 +21,6 @@ const number = (count: number) => count.toLocaleString('en');
 
 export function Limits() {
   const { data } = useQuery(queries.limits);
-  // Nodes of an earlier release do not have this call.
   if (!data) return null;
   const { limited, warnings, sessions_stored, settings } = data;
   return (

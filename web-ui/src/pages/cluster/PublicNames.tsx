@@ -15,13 +15,12 @@ function stateText({ expires_at, order_at, cause }: Certificate): string {
   return order_at ? `${valid}. Next renewal: ${dateText(order_at)}` : `${valid}. An order is under way.`;
 }
 
-export function PublicNames({ view, mayChange }: { view: Partial<Cluster>; mayChange: boolean }) {
+export function PublicNames({ view, mayChange }: { view: Cluster; mayChange: boolean }) {
   const save = useSave({
     send: (_: undefined, header) => api.POST('/api/v1/cluster/certificates/retry', { params: { header } }),
     successMessage: () => 'The order has started.',
   });
-  // Nodes of an earlier release do not send `public_certificates`.
-  const names = view.public_certificates ?? [];
+  const names = view.public_certificates;
   if (names.length === 0) return null;
   const canRetry = names.some(
     ({ cause, order_at }) => order_at && cause && !['rate_limit', 'listener'].includes(cause),

@@ -7,7 +7,6 @@ import { Status } from '../../ui/Status';
 
 export function SuccessMetrics() {
   const { data } = useQuery(queries.serviceLevels);
-  // Nodes of an earlier release do not have this call.
   if (!data) return null;
   return (
     <Panel title="Success metrics, last hour">

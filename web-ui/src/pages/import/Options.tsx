@@ -39,9 +39,7 @@ export function Options({ importer: { preview, choices, choose, check } }: { imp
           {...input('sheet', NO_COLUMNS, choices.sheet ?? preview.sheet)}
         />
       )}
-      {isNeeded('encoding') && (
-        <EncodingSelect {...input('encoding', preview && NO_COLUMNS)} />
-      )}
+      {isNeeded('encoding') && <EncodingSelect {...input('encoding', preview && NO_COLUMNS)} />}
       {(isNeeded('plan') || hasOnlyCustomers) && (
         <NativeSelect
           label="Plan for rows without a known plan"

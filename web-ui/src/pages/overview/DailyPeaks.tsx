@@ -12,8 +12,7 @@ import { Table } from '../../ui/Table';
 
 const short = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' });
 
-// A node of release 0.4.0 sends no `days`.
-export function DailyPeaks({ summary: { all, counted_from, days = [] } }: { summary: Summary }) {
+export function DailyPeaks({ summary: { all, counted_from, days } }: { summary: Summary }) {
   if (!days.some(({ peak }) => peak > 0)) return null;
   const bars = days.map(({ day, peak }) => ({
     label: short.format(new Date(day)),

@@ -28,7 +28,7 @@ const LABELS: { [kind in Kind]: Label } = {
 
 export function InUse({ all }: Pick<Summary, 'all'>) {
   // Take the first total of each kind, which is the unit that is closest to its limit.
-  const firsts = (all.totals ?? []).filter(({ kind }, place, totals) => totals[place - 1]?.kind !== kind);
+  const firsts = all.totals.filter(({ kind }, place, totals) => totals[place - 1]?.kind !== kind);
   if (firsts.length === 0) return null;
   return (
     <Panel title="In use now">

@@ -42,7 +42,7 @@ export function ofCluster(cluster: Cluster | undefined, others: Problem[]): Prob
   const { tone, sentence, more } = clusterHealth({ ...cluster, notices: [], clock_notice: null });
   const isNew = (notice: string) =>
     !others.some(({ title, detail }) => notice.startsWith(title) || (detail && plain(notice).includes(plain(detail))));
-  const notices = [cluster.clock_notice ?? [], cluster.notices ?? []].flat().filter(isNew);
+  const notices = [cluster.clock_notice ?? [], cluster.notices].flat().filter(isNew);
   const problems: Problem[] = [];
   if (tone === 'bad' || tone === 'warn') problems.push({ tone, title: sentence, detail: more, ...action });
   if (notices.length > 0) {
@@ -147,7 +147,7 @@ export function ofLicenses(summary?: Summary): Problem[] {
     });
   }
   if (refused > 0) {
-    const causes: { title: string; attempts: number }[] = refusals.most?.slice(0, CAUSES) ?? [];
+    const causes: { title: string; attempts: number }[] = refusals.most.slice(0, CAUSES);
     const rest = causes.reduce((rest, { attempts }) => rest - attempts, refused);
     if (rest > 0 && causes.length > 0) causes.push({ title: 'Other reasons', attempts: rest });
     problems.push({

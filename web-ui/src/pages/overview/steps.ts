@@ -17,7 +17,7 @@ export interface Step {
 const NEW = { dialog: 'new' };
 const REFRESH_MS = 5000;
 
-export function useSteps({ all }: Summary, cluster: Partial<Cluster>): Step[] {
+export function useSteps({ all }: Summary, cluster: Cluster): Step[] {
   const isSite = Boolean(cluster.site);
   const hasLicense = all.licenses > 0;
   const whileEmpty = { enabled: !hasLicense, refetchInterval: REFRESH_MS };
@@ -42,7 +42,7 @@ export function useSteps({ all }: Summary, cluster: Partial<Cluster>): Step[] {
       why: 'Start the application with a license key.',
       isDone:
         all.in_use + all.peak_today + all.peak_30_days > 0 ||
-        all.totals?.some(({ kind, used }) => kind === 'trial' && used > 0),
+        all.totals.some(({ kind, used }) => kind === 'trial' && used > 0),
       guide: isSite ? undefined : { title: 'Five lines of code', page: 'license-your-app' },
     },
     {

@@ -5,7 +5,7 @@ import { useQueries, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { type License, queries } from '../../api/queries';
 import { refusals } from '../../api/refusals';
-import { countOf, isFull, kindOf, scarceKind } from '../../format/kinds';
+import { isFull, scarceKind } from '../../format/kinds';
 import { supportLink, useBranding } from '../../shell/branding';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { Status } from '../../ui/Status';
@@ -13,13 +13,11 @@ import { Status } from '../../ui/Status';
 export function Page() {
   const { name, support } = useBranding();
   const licenses = useQuery({ ...queries.allLicenses, refetchInterval: 10_000 }).data?.items ?? [];
-  const kinds = licenses.length > 0 ? [...new Set(licenses.map(kindOf))] : (['floating'] as const);
+  const kinds = licenses.length > 0 ? [...new Set(licenses.map(({ kind }) => kind))] : (['floating'] as const);
   const all = useQueries({ queries: kinds.map(refusals.help) }).flatMap(({ data }) => data?.items ?? []);
   // It is normal that all computers or named seats are taken, so only floating seats and units count as full.
   const isShared = (license: License) => ['floating', 'units'].includes(scarceKind(license));
-  const full = licenses.filter(
-    (license) => license.status === 'active' && isShared(license) && isFull(countOf(license)),
-  );
+  const full = licenses.filter((license) => license.status === 'active' && isShared(license) && isFull(license.count));
   const stopped = licenses.filter(({ status }) => status !== 'active');
   return (
     <PageLayout title="Help with errors" about="Messages that applications show, and what to do">
@@ -33,8 +31,7 @@ export function Page() {
                     <Link to="/portal/licenses/$id" params={{ id: license.id }}>
                       {license.product.name} {license.plan.name}
                     </Link>
-                    :{' '}
-                    {license.status === 'active' ? `${countOf(license).text} in use` : license.status.replace('_', ' ')}
+                    : {license.status === 'active' ? `${license.count.text} in use` : license.status.replace('_', ' ')}
                   </span>
                 </Status>
               </li>

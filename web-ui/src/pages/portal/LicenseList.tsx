@@ -9,7 +9,7 @@ import { useAccount } from '../../auth/login';
 import { FailedPaymentBanner } from '../../billing/FailedPaymentBanner';
 import { LicenseEnd } from '../../billing/LicenseEnd';
 import { billingText } from '../../format/billing';
-import { countOf, scarceKind, shareOf } from '../../format/kinds';
+import { scarceKind, shareOf } from '../../format/kinds';
 import { waitingTerm } from '../../format/license';
 import { dateText } from '../../format/time';
 import { UTC } from '../../format/timeZone';
@@ -75,12 +75,12 @@ function CustomerName() {
 
 /** Sorts active licenses first, the fullest at the top. */
 function byUse(one: License, other: License): number {
-  const rank = (license: License) => (license.status === 'active' ? 1 + shareOf(countOf(license)) : 0);
+  const rank = (license: License) => (license.status === 'active' ? 1 + shareOf(license.count) : 0);
   return rank(other) - rank(one);
 }
 
 function stateOf(license: License): string {
-  const { used, limit } = countOf(license);
+  const { used, limit } = license.count;
   const waiting = license.waiting ? `${license.waiting} waiting. ` : '';
   if (limit == null) return waiting;
   if (used < limit) return `${(limit - used).toLocaleString('en')} free. ${waiting}`;
@@ -89,7 +89,7 @@ function stateOf(license: License): string {
 
 function Card({ license }: { license: License }) {
   const { status } = license;
-  const count = countOf(license);
+  const count = license.count;
   const [used, ...rest] = count.text.split(' ');
   const billed = billingText(license);
   return (

@@ -5,7 +5,7 @@ import type { Plan, Product } from '../../api/queries';
 import { usePermissions } from '../../auth/login';
 import { OfferButton } from '../../billing/OfferButton';
 import { entitlementsText } from '../../format/entitlements';
-import { KINDS, kindOf } from '../../format/kinds';
+import { KINDS } from '../../format/kinds';
 import { offlineText, planIncludes, reportsText } from '../../format/plan';
 import { meterLines } from '../../meters/text';
 import { RowButton } from '../../ui/RowButton';
@@ -25,7 +25,7 @@ const COLUMNS: Column<Plan>[] = [
       <div>
         <b>{plan.name}</b>
         <div className="dim small">
-          {KINDS[kindOf(plan)].name}, <span className="mono">{plan.code}</span>
+          {KINDS[plan.kind].name}, <span className="mono">{plan.code}</span>
         </div>
       </div>
     ),
@@ -56,7 +56,7 @@ const COLUMNS: Column<Plan>[] = [
 export function PlanTable({ product, plans, onOpen }: Props) {
   const offer = (plan: Plan) => {
     if (plan.archived) return <span className="dim">Archived</span>;
-    if (kindOf(plan) !== 'trial') return <OfferButton plan={plan} onClick={() => onOpen(`offer:${plan.id}`)} />;
+    if (plan.kind !== 'trial') return <OfferButton plan={plan} onClick={() => onOpen(`offer:${plan.id}`)} />;
     return (
       plan.trial_license && (
         <Link to="/licenses/$id" params={{ id: plan.trial_license }}>

@@ -136,7 +136,7 @@ function Totals({ statistics, sellsSubscriptions }: { statistics: Statistics; se
           </Figure>
           <Figure
             name="Licenses paid once"
-            about={`${quantity(one_time.orders_30_days ?? 0, 'order')} in the last 30 days.`}
+            about={`${quantity(one_time.orders_30_days, 'order')} in the last 30 days.`}
           >
             {one_time.licenses.toLocaleString('en')}
           </Figure>
