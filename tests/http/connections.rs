@@ -2,19 +2,16 @@
 
 use std::net::Ipv4Addr;
 
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 use usher_node::listener::{ServeLimits, TrustedProxies};
 
-use crate::activations::Machine;
 use crate::support::{Options, SOON, TestServer, until};
 
 const REQUEST: &[u8] = b"GET /api/v1/nothing HTTP/1.1\r\nHost: a\r\n\r\n";
 const PROXY: u8 = 9;
-const RELEASED_SDK: &str = "usher-client-python/0.4.0";
-
 fn address(last: u8) -> Ipv4Addr {
     Ipv4Addr::new(127, 0, 0, last)
 }
@@ -106,65 +103,4 @@ async fn connection_with_an_incomplete_request_becomes_evictable_after_two_secon
         "Raise limits.connections_max",
     ];
     assert!(explained.iter().all(|part| notices.contains(part)), "{notices}");
-}
-
-/// Whether the server closes the connection with its answer to this call.
-async fn closes(server: &TestServer, (agent, from): (&str, u8), call: &str, body: &Value) -> bool {
-    let (body, mut stream) = (body.to_string(), connect(server, from).await);
-    let head = format!("{call} HTTP/1.1\r\nHost: a\r\nUser-Agent: {agent}\r\nContent-Type: application/json");
-    let request = format!("{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
-    stream.write_all(request.as_bytes()).await.unwrap();
-    let mut answer = vec![0; 16_384];
-    let read = timeout(SOON, stream.read(&mut answer)).await.unwrap().unwrap();
-    assert!(answer.starts_with(b"HTTP/1.1 "), "{call}");
-    assert!(read < answer.len());
-    !answers(&mut stream).await
-}
-
-#[tokio::test]
-async fn the_server_closes_the_connection_of_an_old_sdk_whose_next_call_is_minutes_later() {
-    let server = limited(100, 100).await;
-    let sold = server.sell(json!({"seats": 9})).await;
-    let acquire = json!({"license_key": sold.key, "hardware_id": "laptop-fingerprint"});
-    let session = json!({"session_id": server.acquire(&sold.key, "desk-fingerprint").await.expect(200)["session_id"]});
-    let (acquiring, renewing) = ("POST /api/v1/licenses/acquire", "PUT /api/v1/licenses/heartbeat");
-    for (client, is_closed) in [
-        ((RELEASED_SDK, 2), true),
-        (("usher-client-rust/0.3.0", 2), true),
-        ((RELEASED_SDK, PROXY), false),
-        (("usher-client-python/0.5.0", 2), false),
-        (("usher-client-python/0.40.0", 2), false),
-        (("curl/0.4.0", 2), false),
-    ] {
-        assert_eq!(
-            closes(&server, client, acquiring, &acquire).await,
-            is_closed,
-            "{client:?}"
-        );
-        assert_eq!(
-            closes(&server, client, renewing, &session).await,
-            is_closed,
-            "{client:?}"
-        );
-    }
-    // The connection must stay open, because an old SDK's `doctor` reads the certificate from it after this refusal.
-    let unknown = json!({"session_id": "sid_00000000000000000000000000"});
-    assert!(!closes(&server, (RELEASED_SDK, 2), renewing, &unknown).await);
-
-    let sooner = json!({"heartbeat_seconds": 60});
-    server.patch(&format!("/plans/{}", sold.plan), sooner).await.expect(200);
-    assert!(!closes(&server, (RELEASED_SDK, 2), acquiring, &acquire).await);
-}
-
-#[tokio::test]
-async fn server_closes_the_connection_of_an_old_sdk_after_issuing_a_permit() {
-    let server = TestServer::start().await;
-    let sold = server.sell(json!({"seat": "activation"})).await;
-    let (machine, agent) = (Machine::number(1), [("User-Agent", "usher-client-rust/0.4.0")]);
-    let activated = machine.acquire(&server, &sold.key, &agent).await;
-    let permit = json!({"permit": activated.body["permit"]});
-    let checked = machine.post(&server, "/activations/check", &agent, permit).await;
-    for answer in [activated, checked] {
-        assert_eq!((answer.status, answer.header("connection")), (200, "close"));
-    }
 }

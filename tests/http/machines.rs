@@ -1,7 +1,6 @@
 //! The header `Usher-Machine`, which has the hardware hash: which requests count as one holder.
 
 use ledger::row::Row;
-use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 use trust::{Expectations, FingerprintHash, UnixSeconds, verify_session};
 
@@ -92,20 +91,4 @@ async fn malformed_hardware_hash_is_refused_and_the_error_names_the_header() {
     }
     let twice = send(&server, &[&"a".repeat(64), &"b".repeat(64)], body).await;
     twice.problem(400, "INVALID_REQUEST");
-}
-
-#[tokio::test]
-async fn usher_machine_header_is_ignored_before_cluster_version_3() {
-    let server = TestServer::with(Options {
-        cluster_version: ClusterVersion::V2,
-        ..Options::default()
-    })
-    .await;
-    let key = server.sell(json!({"seats": 1})).await.key;
-    for digit in ["a", "b", "?"] {
-        acquire(&server, &key, IMAGE, digit).await.expect(200);
-    }
-    let other = acquire(&server, &key, "another-fingerprint", "a").await;
-    other.problem(409, "SEAT_LIMIT_REACHED");
-    assert_eq!(stored_hardware_hashes(&server), 0);
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ledger::Ledger;
-use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::gate::Gate;
@@ -130,35 +129,30 @@ async fn rotating_a_leaked_key_can_end_all_its_sessions() {
         .problem(404, "LICENSE_NOT_FOUND");
 }
 
-/// Before cluster version 4, the lagging node's seat is granted and then revoked. From version 4 on, the ledger refuses
-/// it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rotated_key_gets_no_seat_from_a_lagging_node() {
-    for version in [ClusterVersion::V3, ClusterVersion::NEWEST] {
-        let nodes = Box::pin(Lagging::start(version)).await;
-        let sold = nodes.ahead.sell(json!({"seats": 5})).await;
-        let path = format!("/licenses/{}", sold.license);
-        nodes.behind.get(&path).await.expect(200);
+    let nodes = Box::pin(Lagging::start()).await;
+    let sold = nodes.ahead.sell(json!({"seats": 5})).await;
+    let path = format!("/licenses/{}", sold.license);
+    nodes.behind.get(&path).await.expect(200);
 
-        nodes.gate.set_open(false);
-        let rotate = format!("{path}/rotate-key");
-        nodes
-            .ahead
-            .post(&rotate, json!({"end_sessions": true}))
-            .await
-            .expect(200);
-        let (answer, sessions) = nodes
-            .meanwhile(nodes.behind.acquire(&sold.key, "hardware-of-first"), &sold)
-            .await;
-        answer.problem(404, "LICENSE_NOT_FOUND");
-        assert_eq!(sessions, usize::from(version == ClusterVersion::V3));
-        assert_eq!(nodes.sessions(&sold), 0);
-    }
+    nodes.gate.set_open(false);
+    let rotate = format!("{path}/rotate-key");
+    nodes
+        .ahead
+        .post(&rotate, json!({"end_sessions": true}))
+        .await
+        .expect(200);
+    let (answer, sessions) = nodes
+        .meanwhile(nodes.behind.acquire(&sold.key, "hardware-of-first"), &sold)
+        .await;
+    answer.problem(404, "LICENSE_NOT_FOUND");
+    assert_eq!(sessions, 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn lagging_node_includes_the_granted_units_in_its_answer() {
-    let nodes = Box::pin(Lagging::start(ClusterVersion::NEWEST)).await;
+    let nodes = Box::pin(Lagging::start()).await;
     let terms = json!({"units": {"cores": {"amount": 8}}, "default_use": {"cores": 2}});
     let sold = nodes.ahead.sell(terms).await;
     nodes
@@ -182,10 +176,9 @@ struct Lagging {
 }
 
 impl Lagging {
-    async fn start(cluster_version: ClusterVersion) -> Self {
+    async fn start() -> Self {
         let options = Options {
             peer_address: free_address(),
-            cluster_version,
             ..Options::default()
         };
         let (ahead, gate) = (TestServer::with(options).await, Gate::open());
@@ -224,28 +217,4 @@ impl Lagging {
         };
         tokio::join!(acquire, opened)
     }
-}
-
-#[tokio::test]
-async fn no_new_command_enters_the_log_before_the_upgrade_is_finished() {
-    let server = TestServer::with(Options {
-        cluster_version: ClusterVersion::V1,
-        ..Options::default()
-    })
-    .await;
-    let sold = server.sell(json!({"seats": 5})).await;
-    let path = |verb| format!("/licenses/{}/{verb}", sold.license);
-    let before = server.audit_size();
-    for (verb, body) in [
-        ("extra-seats", json!({"seats": 1, "until": "2099-01-01"})),
-        ("end-extra-seats", json!({})),
-        ("rotate-key", json!({"old_key_until": "2099-01-01"})),
-        ("rotate-key", json!({"end_sessions": true})),
-        ("end-previous-key", json!({})),
-    ] {
-        let problem = server.post(&path(verb), body).await.problem(409, "CONFLICT");
-        assert!(text(&problem["detail"]).contains("after the upgrade is finished"));
-    }
-    assert_eq!(server.audit_size(), before);
-    server.post(&path("rotate-key"), json!({})).await.expect(200);
 }

@@ -7,20 +7,19 @@ use ledger::Ledger;
 use ledger::command::{Command, Proposal};
 use ledger::id::SecretHash;
 use ledger::outcome::{Applied, Outcome, Rejection};
-use ledger::version::Feature;
 use serde::Serialize;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::extract::FrequentJson;
 use usher_api::http::problem::ApiError;
 use usher_api::http::seat_text::UserToken;
-use usher_api::http::sharing_refusals::for_released_client;
+use usher_api::http::sharing_refusals::for_plain_client;
+use usher_licenses::licenses::conversions::Conversion;
 use usher_licenses::refusal_link::explanation_url;
 use utoipa::ToSchema;
 
 use crate::activations::hardware::{Known, Parts};
 use crate::activations::permit::{Asked, Permit, permit};
 use crate::admission::{Admission, admit};
-use crate::after_grant::{confirm_key, record_conversion};
 use crate::after_recovery::soften;
 use crate::call::Call;
 use crate::headers::{ClientHeaders, Protocol};
@@ -29,7 +28,6 @@ use crate::license_facts::LicenseFacts;
 use crate::license_key::read_license;
 use crate::measured::{CallKind, Measured};
 use crate::refusal::{for_machine, refused};
-use crate::released_sdks::Connection;
 use crate::request::AcquireRequest;
 use crate::response::respond;
 use crate::state::SeatsApi;
@@ -44,15 +42,6 @@ use crate::{Seat, check_certificate_at, expired_with_grant, seat};
 pub(crate) enum Acquired {
     Seat(Seat),
     Permit(Permit),
-}
-
-impl Acquired {
-    const fn next_call_seconds(&self) -> u64 {
-        match self {
-            Self::Seat(seat) => seat.heartbeat_seconds,
-            Self::Permit(permit) => permit.check_seconds,
-        }
-    }
 }
 
 /// The result of an acquire that is not refused.
@@ -147,7 +136,6 @@ pub(crate) async fn acquire_seat(
     State(api): State<SeatsApi>,
     source: Source,
     address: Address,
-    connection: Connection,
     headers: HeaderMap,
     request: FrequentJson<AcquireRequest>,
 ) -> Result<Response, ApiError> {
@@ -155,7 +143,7 @@ pub(crate) async fn acquire_seat(
     let result = call.end(acquire(&api, (source, address), &headers, request.value).await);
     let result = result.map_err(|error| match Protocol::read(&headers) {
         Ok(Protocol::Second) => soften(&api, error),
-        Ok(Protocol::First) | Err(_) => soften(&api, for_released_client(error)),
+        Ok(Protocol::First) | Err(_) => soften(&api, for_plain_client(error)),
     });
     api.metrics().acquire(match &result {
         Ok(Answered::Acquired(_)) => "granted",
@@ -163,7 +151,7 @@ pub(crate) async fn acquire_seat(
         Err(error) => error.code().name(),
     });
     result.map(|answered| match answered {
-        Answered::Acquired(seat) => connection.close_unless_needed(respond(&api, &seat), seat.next_call_seconds()),
+        Answered::Acquired(seat) => respond(&api, &seat),
         Answered::Queued(ticket) => (StatusCode::ACCEPTED, respond(&api, &ticket)).into_response(),
     })
 }
@@ -225,11 +213,8 @@ impl<'a> Attempt<'a> {
             LicenseFacts::read(api, ledger, license, protocol)
         })
         .await?;
-        let headers = ClientHeaders::of_acquire(headers, license.reads_headers)?;
+        let headers = ClientHeaders::read(headers)?;
         check_certificate_at(api, license.at)?;
-        if request.named.as_ref().is_some_and(|named| !named.is_empty()) {
-            api.require(Feature::Units, "use")?;
-        }
         let user = match request.jwt_token.as_ref().and_then(UserToken::reveal) {
             Some(token) => Box::pin(user_of(api, license.id, token)).await?,
             None => None,
@@ -260,10 +245,9 @@ impl<'a> Attempt<'a> {
     }
 
     async fn proposal(&self) -> Result<Proposal, ApiError> {
-        let key = self.license.checks_key.then_some(self.key);
         let replaced = self.call.replaced(self.api).await?;
         let parts = self.machine.as_ref().map(|(asked, _)| &asked.parts);
-        Ok(self.call.proposal(self.api, key, replaced, parts))
+        Ok(self.call.proposal(self.api, self.key, replaced, parts))
     }
 
     /// Returns a permit for an already activated machine, if the acquire would change nothing. Like a permit check, it
@@ -311,13 +295,22 @@ impl<'a> Attempt<'a> {
         // The response also reads this node's ledger, so wait: a follower can get the outcome before it has applied the
         // command.
         self.api.cluster().wait_for_command(applied.seq).await?;
-        if !self.license.checks_key {
-            Box::pin(confirm_key(self.api, &self.key, self.license.id, applied)).await?;
-        }
         if let Some(parts) = &self.reported {
-            record_conversion(self.api, self.license.id, parts).await;
+            self.record_conversion(parts).await;
         }
         Ok(())
+    }
+
+    /// Counts a trial as converted if its computer now uses a license. If that cannot be recorded, the acquire still
+    /// succeeds.
+    async fn record_conversion(&self, parts: &Parts) {
+        let api = self.api;
+        let found = |ledger: &Ledger| Conversion::of(ledger, self.license.id, |trial| parts.hashed(api, trial));
+        if let Some(transaction) = api.cluster().ledger(found)
+            && let Err(error) = Box::pin(api.worker().commit(transaction)).await
+        {
+            tracing::debug!(%error, "could not record a converted trial");
+        }
     }
 
     fn refusal(&self, command: &Command, applied: &Applied, rejection: &Rejection) -> ApiError {

@@ -74,11 +74,11 @@ impl Call {
         }
     }
 
-    /// Builds the acquire's proposal. If `key` is given, the ledger checks that it is still the license's key.
+    /// Builds the acquire's proposal. The ledger checks that `key` is still the license's key.
     pub(crate) fn proposal(
         &self,
         api: &Api,
-        key: Option<SecretHash>,
+        key: SecretHash,
         replaces: Option<SessionNo>,
         parts: Option<&Parts>,
     ) -> Proposal {
@@ -121,8 +121,7 @@ impl Call {
                 }
             }
         };
-        // Keep the hardware hash out of `content`. A retry can reach a node that still ignores the hash, and must still
-        // count as the same request.
+        // Keep the hardware hash out of `content`. A retry at a node of release 0.5.0 must count as the same request.
         let hardware_hash = self.headers.hardware_hash.map(|hardware_hash| {
             api.lookup()
                 .hardware_hash(license, &hardware_hash, instance, user_holder)
@@ -132,7 +131,7 @@ impl Call {
             hardware_hash.map(Detail::HardwareHash),
             permit.map(Detail::Permit),
             self.headers.released.map(Detail::Released),
-            key.map(Detail::Key),
+            Some(Detail::Key(key)),
         ];
         let wants = Wants {
             named: &self.named,

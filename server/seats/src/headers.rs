@@ -1,5 +1,4 @@
-//! The request headers of seat calls. New options are headers because released servers reject unknown members in a
-//! body.
+//! The request headers of seat calls. Options are headers, because a server rejects unknown members in a body.
 
 use std::sync::Arc;
 
@@ -35,7 +34,7 @@ const PROJECT: HeaderName = HeaderName::from_static("usher-project");
 /// The tokens that a client accepts.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Protocol {
-    /// Only the session token of at most 1 KiB.
+    /// Only the session token of at most 1 KiB. This is a plain client, which sends no `Usher-Protocol`.
     #[default]
     First,
     /// Also permits and the larger session token.
@@ -67,7 +66,6 @@ impl<S: Sync> FromRequestParts<S> for Protocol {
 }
 
 /// The headers of an acquire or a check.
-#[derive(Default)]
 pub(crate) struct ClientHeaders {
     /// The machine's hardware hash. A machine sends the same hash to every vendor, so it is never stored or logged.
     pub(crate) hardware_hash: Option<[u8; 64]>,
@@ -100,31 +98,6 @@ pub(crate) struct ClientHeaders {
 }
 
 impl ClientHeaders {
-    /// Reads the headers of an acquire. They are ignored unless the cluster version supports them, as `are_known` says.
-    pub(crate) fn of_acquire(headers: &HeaderMap, are_known: bool) -> Result<Self, ApiError> {
-        let has_any = [
-            MACHINE,
-            PROTOCOL,
-            HARDWARE,
-            PRODUCT,
-            FROM_VARIABLES,
-            ALL_ACCOUNTS,
-            RELEASED,
-            REPLACE,
-            WAIT,
-            USER,
-            ACCOUNT,
-            PROJECT,
-        ]
-        .iter()
-        .any(|name| headers.contains_key(name));
-        if has_any && are_known {
-            Self::read(headers)
-        } else {
-            Ok(Self::default())
-        }
-    }
-
     pub(crate) fn read(headers: &HeaderMap) -> Result<Self, ApiError> {
         let hardware_hash = |text: &str| text.as_bytes().try_into().ok().filter(|_| is_hex(text));
         let no_hardware_hash =

@@ -18,7 +18,6 @@ use crate::after_recovery::soften;
 use crate::headers::Protocol;
 use crate::measured::{CallKind, Measured};
 use crate::refusal::refused;
-use crate::released_sdks::Connection;
 use crate::response::respond;
 use crate::state::SeatsApi;
 use crate::{Seat, check_certificate, expired_with_grant, find_own_session, seat};
@@ -47,7 +46,6 @@ pub(crate) struct SessionRequest {
 pub(crate) async fn keep_seat(
     State(api): State<SeatsApi>,
     protocol: Protocol,
-    connection: Connection,
     // A session has no versions, but the OpenAPI document lists `If-Match` for every PUT, so its format is still
     // validated.
     _: SeenVersion,
@@ -61,7 +59,7 @@ pub(crate) async fn keep_seat(
         Ok(_) => "renewed",
         Err(error) => error.code().name(),
     });
-    result.map(|seat| connection.close_unless_needed(respond(&api, &seat), seat.heartbeat_seconds))
+    result.map(|seat| respond(&api, &seat))
 }
 
 async fn keep(api: &Api, protocol: Protocol, secret: &SessionId) -> Result<Seat, ApiError> {

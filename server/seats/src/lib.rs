@@ -13,7 +13,6 @@
 mod acquire;
 pub mod activations;
 mod admission;
-mod after_grant;
 mod after_recovery;
 mod batch;
 mod call;
@@ -29,7 +28,6 @@ mod measured;
 mod meters;
 mod refusal;
 mod release;
-mod released_sdks;
 mod request;
 mod response;
 pub mod state;

@@ -6,7 +6,6 @@ use ledger::Ledger;
 use ledger::catalogue::License;
 use ledger::id::LicenseId;
 use ledger::time::At;
-use ledger::version::Feature;
 use usher_api::Api;
 use usher_api::http::activation_refusals::{client_too_old, variables_not_allowed, wrong_product};
 use usher_api::http::code::Code;
@@ -22,11 +21,6 @@ pub(crate) struct LicenseFacts {
     pub(crate) id: LicenseId,
     /// The cluster clock at the time of the read.
     pub(crate) at: At,
-    /// Whether the cluster version supports the headers of an acquire. If not, they are ignored: nodes of earlier
-    /// releases ignore them, and all nodes must give the same answer.
-    pub(crate) reads_headers: bool,
-    /// Whether the ledger checks the key again when it applies the command.
-    pub(crate) checks_key: bool,
     /// The product's code and name.
     product: Option<(Arc<str>, Arc<str>)>,
     has_activations: bool,
@@ -41,19 +35,15 @@ impl LicenseFacts {
     pub(crate) fn read(api: &Api, ledger: &Ledger, license: &License, protocol: Protocol) -> Self {
         let product = ledger.plan(license.plan).and_then(|plan| ledger.product(plan.product));
         let activations = ledger.activation_terms(license.plan);
-        let reads_headers = ledger.supports(Feature::RequestDetails);
-        let takes_large_token = reads_headers && protocol == Protocol::Second;
         Self {
             id: license.id,
             at: signing_time(api, ledger),
-            reads_headers,
-            checks_key: ledger.supports(Feature::KeyCheck),
             product: product.map(|product| (Arc::clone(&product.code), Arc::clone(&product.name))),
             has_activations: activations.is_some(),
             is_trial: activations.is_some_and(|terms| terms.trial.is_some()),
             lists_machines: activations.is_some() && lists_machines(ledger, license.id),
             refuses_variables: ledger.plan_settings(license.plan).refuses_chosen_fingerprints,
-            is_client_too_old: !takes_large_token && !ledger.fits_small_token(license.id),
+            is_client_too_old: protocol == Protocol::First && !ledger.fits_small_token(license.id),
         }
     }
 
@@ -73,7 +63,7 @@ impl LicenseFacts {
             let detail = "This license is a trial or has floating seats, so it cannot be activated for all accounts.";
             return Err(ApiError::new(Code::Forbidden, detail));
         }
-        // Older clients do not send `Usher-From-Variables`. Assume that they use a variable, unless they send measured
+        // Plain clients do not send `Usher-From-Variables`. Assume that they use a variable, unless they send measured
         // parts.
         let is_measured = matches!(headers.hardware, Some(Reported::Measured(_)));
         if self.refuses_variables && headers.is_from_variables.unwrap_or(!is_measured) {

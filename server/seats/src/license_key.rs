@@ -4,7 +4,6 @@ use ledger::Ledger;
 use ledger::catalogue::License;
 use ledger::id::{LicenseId, SecretHash};
 use ledger::outcome::Kind;
-use ledger::version::Feature;
 use pasted::{Fault, LicenseKey};
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
@@ -61,11 +60,7 @@ fn unknown(api: &Api, key: &str) -> ApiError {
         (is_similar && known.eq_ignore_ascii_case(prefix))
             || (fault == Fault::Mistyped && LicenseKey::parse(&format!("{known}-{body}")).is_ok())
     };
-    let is_invalid = |ledger: &Ledger| {
-        // Before cluster version 2 there are no imported keys, and nodes of release 0.1 reject every other key format
-        // as invalid.
-        !ledger.supports(Feature::ImportedKeys) || ledger.products(None).any(|product| is_damaged(&product.key_prefix))
-    };
+    let is_invalid = |ledger: &Ledger| ledger.products(None).any(|product| is_damaged(&product.key_prefix));
     if api.cluster().ledger(is_invalid) {
         return ApiError::field("license_key", fault.to_string());
     }

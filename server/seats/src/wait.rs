@@ -11,7 +11,6 @@ use ledger::id::{SessionHash, TicketNo};
 use ledger::outcome::{Kind, Outcome};
 use ledger::sharing::{ABSENCE, QueuePosition, Turn};
 use ledger::time::Span;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep, sleep_until};
 use usher_api::Api;
@@ -129,8 +128,7 @@ impl Drop for Absence<'_> {
 async fn pass_over(api: Api, ticket: TicketNo) {
     let seen = || {
         let read = |ledger: &Ledger| ledger.ticket(ticket).map(|it| (it.turn, it.asked_at));
-        api.cluster()
-            .ledger(|ledger| read(ledger).filter(|_| ledger.supports(Feature::JobQueue)))
+        api.cluster().ledger(read)
     };
     let Some((turn, asked_at)) = seen() else { return };
     if turn == Turn::Blocking {

@@ -128,8 +128,8 @@ pub fn trial_ended(day: Date, shop: Option<&str>) -> ApiError {
     ApiError::new(Code::LicenseExpired, detail).renewal_url(shop).date(day)
 }
 
-/// The error when the entitlements do not fit into the token of a client without permit support. Released clients
-/// treat this error's code as final.
+/// The error when the entitlements do not fit into the token of a plain client, which sends no `Usher-Protocol`. Such a
+/// client treats this error's code as final.
 pub fn client_too_old() -> ApiError {
     let detail =
         "This license has more features than this version of the application can read. Update the application.";

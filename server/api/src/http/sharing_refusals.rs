@@ -100,9 +100,9 @@ pub(super) fn queue_full(limit: u32, is_of_holder: bool) -> ApiError {
     ApiError::new(Code::QueueFull, detail).usage(limit, limit)
 }
 
-/// Maps a refusal's code to one that released SDKs know. After an unknown code, they would keep the application
-/// running.
-pub fn for_released_client(error: ApiError) -> ApiError {
+/// Maps a refusal's code to one that a plain client knows: a client that sends no `Usher-Protocol`. After an unknown
+/// code, it would keep the application running.
+pub fn for_plain_client(error: ApiError) -> ApiError {
     match error.code() {
         Code::UnitLimitReached | Code::RuleLimitReached | Code::QueueFull | Code::UseTooLarge => {
             error.with_code(Code::SeatLimitReached)

@@ -41,7 +41,6 @@ use crate::headers::ClientHeaders;
 use crate::license_key::license_of;
 use crate::measured::{CallKind, Measured};
 use crate::refusal::{machines, refused};
-use crate::released_sdks::Connection;
 use crate::request::ClientBody;
 use crate::{SeatsInUse, check_certificate};
 
@@ -127,7 +126,6 @@ impl PermitRequest {
 )]
 pub(crate) async fn check_permit(
     State(api): State<Api>,
-    connection: Connection,
     headers: HeaderMap,
     request: FrequentJson<PermitRequest>,
 ) -> Result<Response, ApiError> {
@@ -135,7 +133,7 @@ pub(crate) async fn check_permit(
     let result = result.map_err(|error| soften(&api, error));
     api.metrics()
         .heartbeat(result.as_ref().map_or_else(|error| error.code().name(), |_| "renewed"));
-    result.map(|permit| connection.close_unless_needed(Answer(&permit).into_response(), permit.check_seconds))
+    result.map(|permit| Answer(&permit).into_response())
 }
 
 async fn check(api: &Api, headers: &HeaderMap, request: PermitRequest) -> Result<Permit, ApiError> {

@@ -4,7 +4,6 @@
 use ledger::Ledger;
 use ledger::activation::{ForPermit, Hardware, Part};
 use ledger::id::{ActivationNo, LicenseId};
-use ledger::version::Feature;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 
@@ -99,9 +98,6 @@ impl Known {
         license: LicenseId,
         (reported, hashed): (&Parts, Hardware),
     ) -> Option<Parts> {
-        if !ledger.supports(Feature::HardwareCandidates) {
-            return None;
-        }
         let find = |hardware| ledger.activation_for(license, ActivationNo::new(0), hardware);
         let choices = |n: usize| self.0[n].iter().map(|(_, part)| Some(*part)).chain([None]);
         let all = choices(0).flat_map(|a| choices(1).flat_map(move |b| choices(2).map(move |c| Hardware([a, b, c]))));

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use ledger::activation::{Permit as Permitted, Presented};
 use ledger::id::{ActivationNo, LicenseId, Seq};
 use ledger::time::At;
-use ledger::version::Feature;
 use serde::Serialize;
 use trust::{PermitClaims, Seconds, UnixSeconds, bound_hardware, read_permit_unverified};
 use usher_api::Api;
@@ -45,9 +44,6 @@ pub(crate) struct Permit {
     renewal_url: Option<String>,
     /// The time on the cluster clock.
     server_time: Timestamp,
-    /// The time until the next check.
-    #[serde(skip)]
-    pub(crate) check_seconds: u64,
 }
 
 /// The values from the request that go into the permit.
@@ -105,7 +101,6 @@ pub(crate) fn permit(api: &Api, permitted: &Permitted, asked: &Asked, seq: Seq, 
         meters,
         renewal_url,
         server_time: Timestamp(at),
-        check_seconds: permitted.check_every.secs_ceil(),
     })
 }
 
@@ -135,10 +130,7 @@ fn claims(
         ends_at: permitted.ends_at.map(seconds),
         updates_until: permitted.updates_until.map(seconds),
         is_trial: permitted.is_trial,
-        // Set this claim only after the upgrade: it changes the MAC, so earlier releases would not recognise the
-        // permit.
-        is_for_all_accounts: asked.is_for_all_accounts
-            && api.cluster().ledger(|ledger| ledger.supports(Feature::AllAccounts)),
+        is_for_all_accounts: asked.is_for_all_accounts,
         nonce: Some(asked.nonce.clone()),
         unlimited_meters: Vec::new(),
         entitlements: entitlements

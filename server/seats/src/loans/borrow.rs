@@ -92,8 +92,7 @@ pub(super) async fn borrow_seat(
         return Err(client_too_old());
     }
     if protocol == Protocol::First && request.value.named.as_ref().is_some_and(|named| !named.is_empty()) {
-        let problem = "the machine's SDK is older than 0.3.0 and does not support units; update the SDK, or leave this \
-            out";
+        let problem = "the machine's request does not support units; update its SDK, or leave this out";
         return Err(ApiError::field("use", problem));
     }
     let borrow = Borrow {
@@ -131,8 +130,7 @@ pub(super) async fn borrow_seat(
     }))
 }
 
-/// Builds the command for a loan. A loan without units, rules or a project gets a command that cluster version 2
-/// supports.
+/// Builds the command for a loan. A loan without units, rules or a project needs no details.
 fn command(api: &Api, borrow: Borrow, request: &BorrowRequest) -> Command {
     let (license, named) = (borrow.license, request.named.clone().unwrap_or_default().0);
     let is_shared = |ledger: &Ledger| ledger.rules(license).is_some() || ledger.unit_terms_of(license).is_some();

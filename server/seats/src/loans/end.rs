@@ -111,8 +111,7 @@ pub(super) async fn write_off_seat(
     shown(&api, name)
 }
 
-/// Returns the number of a borrowed session; `None` if it has ended. The cluster version needs no check: if a loan
-/// exists, every node supports the command that ends it.
+/// Returns the number of a borrowed session; `None` if it has ended.
 fn live_loan(ledger: &Ledger, session: Option<SessionState<'_>>) -> Result<Option<SessionNo>, ApiError> {
     let Some(SessionState::Live(session)) = session else {
         return Ok(None);
