@@ -20,6 +20,16 @@ enum Expires {
 impl TestServer {
     /// Restarts the node on its disk with a certificate for these products, which expires after this time.
     async fn restart_certified(self, expires: Expires, products: Option<&[&str]>) -> Self {
+        self.restart_with(expires, products, PathLength::new(0)).await
+    }
+
+    /// Restarts the node with a certificate that allows it to issue grants.
+    pub(crate) async fn restart_for_sites(self) -> Self {
+        self.restart_with(Expires::In(Seconds::new(365 * 86_400)), None, PathLength::new(1))
+            .await
+    }
+
+    async fn restart_with(self, expires: Expires, products: Option<&[&str]>, path: PathLength) -> Self {
         let Self {
             server,
             mut keys,
@@ -42,7 +52,7 @@ impl TestServer {
             issued_at: UnixSeconds::new(issued_at),
             limits: IssuerLimits {
                 expires_at: UnixSeconds::new(expires_at),
-                path: PathLength::new(0),
+                path,
                 products: products.map(|codes| codes.iter().map(|code| code.parse().unwrap()).collect()),
                 grace_max: None,
             },

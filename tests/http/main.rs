@@ -49,6 +49,7 @@ mod moving_in;
 mod named;
 mod numbers;
 mod offline_start;
+mod older_sites;
 mod openapi;
 mod ops;
 mod owner_mails;

@@ -12,29 +12,13 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "old_release: needs a release before the last, so only `make upgrade` runs it")
 
 
-def built_beside(released: Path, commit: str) -> Path:
-    path = released.parent.with_name(commit) / "usher"
-    if not path.is_file():
-        pytest.skip(f"the release {commit} is not built; `make upgrade` builds it")
-    return path
-
-
-@pytest.fixture(scope="session")
-def release_0_3(released: Path) -> Path:
-    """The binary of 0.3.0, whose sites support only some of a license's terms."""
-    return built_beside(released, "7f370ce")
-
-
 @pytest.fixture(scope="session")
 def release_0_4(released: Path) -> Path:
-    """The binary of 0.4.0, the last release without meters."""
-    return built_beside(released, "6fedc51")
-
-
-@pytest.fixture(params=[pytest.param("release_0_3", marks=pytest.mark.old_release), "released"])
-def each_release(request: pytest.FixtureRequest) -> Path:
-    """Runs a test once with the binary of 0.3.0, and once with that of the latest release."""
-    return Path(request.getfixturevalue(request.param))
+    """The binary of 0.4.0, whose sites are too old to get a grant."""
+    path = released.parent.with_name("6fedc51") / "usher"
+    if not path.is_file():
+        pytest.skip("release 0.4.0 is not built; `make upgrade` builds it")
+    return path
 
 
 @pytest.fixture

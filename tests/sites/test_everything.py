@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-import pytest
 from usher_kit import until
 
 from .test_activations import acquire as activate
@@ -64,24 +63,6 @@ def test_purchases_additions_and_large_entitlements_reach_a_site_and_its_report_
     new = site.usher("grant pool New --plan cad:home")["license_key"]
     assert activate(site, new, 4) == "SEAT_LIMIT_REACHED"
     assert "The revoked pool Old still holds 3" in site.said("grant status")
-
-
-@pytest.mark.old_release
-def test_a_license_that_an_older_site_does_not_support_does_not_block_the_grants_renewal(
-    world: World, release_0_3: Path
-) -> None:
-    (vendor, sold), site = world.vendor(), world.site(usher=release_0_3)
-    vendor.usher("plan create cad lite --seats 3")
-    other = vendor.usher("license create --plan cad:lite --customer acme")["id"]
-    renew(vendor, site, 1, f"--license {sold} --license {other}")
-    assert "keep its last granted terms" in vendor.said(f"plan update cad:pro {FLAGS}")
-    assert "The grant lacks the seats and units" in vendor.said(f"license extra-seats {other} --seats 1 --until 7d")
-    assert "cad:pro cannot be granted" in vendor.said("status || true")
-    vendor.usher(f"license update {sold} --seats 2")
-    vendor.usher(f"license update {other} --seats 9")
-    renew(vendor, site, 2)
-    granted = [one["terms"] for one in site.usher("grant status")["grant"]["licenses"]]
-    assert [(one["seats"], len(one["entitlements"])) for one in granted] == [(2, 1), (9, 0)]
 
 
 def test_administrator_removes_a_user_and_ends_a_jobs_sessions(world: World) -> None:
@@ -177,8 +158,8 @@ def test_usage_report_keeps_the_peaks_from_before_the_kind_of_seat_was_changed(w
     assert vendor.usher("grant import-usage site.usage")["usage"]["licenses"][0]["peak"] == 2
 
 
-def test_end_job_works_against_a_node_of_an_earlier_release(world: World, each_release: Path, binary: Path) -> None:
-    vendor, sold = world.vendor(usher=each_release)
+def test_end_job_works_against_a_node_of_an_earlier_release(world: World, released: Path, binary: Path) -> None:
+    vendor, sold = world.vendor(usher=released)
     assert "Sessions ended: 0. Tickets ended: 0." in vendor.run(f"{binary} session end-job job-1 --license {sold}")
 
 

@@ -98,6 +98,16 @@ def test_old_sdk_accepts_the_tokens_of_a_site(world: World, release: str) -> Non
     assert site.seats(key, "b", "c", sdk=Path.cwd()) == ["gold", "gold"]
 
 
+@pytest.mark.old_release
+def test_a_site_before_0_5_is_told_to_upgrade(world: World, release_0_4: Path) -> None:
+    (vendor, sold), site = world.vendor(), world.site(usher=release_0_4)
+    site.usher("grant request --out 1.request")
+    advice = "upgrade the site to release 0.5.0 or later"
+    vendor.refuses(f"grant issue 1.request --license {sold} --out 1.grant", advice)
+    Path("terms.json").write_text(json.dumps({"customer": "Acme", "licenses": [{"product": "cad", "plan": "pro"}]}))
+    world.offline.refuses("grant issue 1.request --root-key vendor-root.key.json --terms terms.json", advice)
+
+
 def test_a_site_administrator_cannot_exceed_the_grant(world: World) -> None:
     site = granted_offline(world)
     site.usher("product create cad --name CAD --key-prefix CAD")

@@ -5,8 +5,6 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-import pytest
-
 from .test_units import change
 from .world import Installation, World
 
@@ -49,13 +47,3 @@ def test_a_site_counts_unlimited_meters_and_the_vendor_is_warned_of_the_others(w
     Path("terms.json").write_text(json.dumps(terms))
     issue = "grant issue 1.request --root-key vendor-root.key.json --terms terms.json --out offline.grant"
     world.offline.refuses(issue, "cad:pro: meters.scans: a site gets only unlimited meters")
-
-
-@pytest.mark.old_release
-def test_an_old_site_gets_its_grant_without_meters(world: World, release_0_4: Path) -> None:
-    (vendor, sold), site = world.vendor(), world.site(usher=release_0_4)
-    change(vendor, "PATCH", "/plans/cad:pro", {"meters": METERS})
-    site.usher("grant request --out 1.request")
-    said = vendor.said(f"grant issue 1.request --license {sold} --out 1.grant")
-    assert "spending pages fails" in said and "upgrade to release 0.5.0" in said and "0.4.0" not in said, said
-    site.usher("grant install 1.grant")

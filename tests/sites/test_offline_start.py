@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import base64
 import json
-from pathlib import Path
-
-import pytest
 
 from .world import Installation, World
 
@@ -36,19 +33,3 @@ def test_site_allows_offline_start_as_long_as_its_grant_does(world: World) -> No
     site.usher("grant install 2.grant")
     assert not starts_offline(site, key)
     site.refuses("plan update cad:pro --offline-start", "ask the vendor")
-
-
-@pytest.mark.old_release
-def test_older_site_gets_a_grant_without_offline_start_and_the_vendor_is_told(world: World, release_0_3: Path) -> None:
-    (vendor, sold), site = world.vendor(), world.site(usher=release_0_3)
-    vendor.usher("plan update cad:pro --offline-start")
-    site.usher("grant request --out 1.request")
-    line = {"product": "cad", "plan": "pro", "offline_start": True}
-    Path("terms.json").write_text(json.dumps({"customer": "Acme", "licenses": [line]}))
-    by_hand = "grant issue 1.request --root-key vendor-root.key.json --terms terms.json"
-    world.offline.refuses(by_hand, "must first finish its upgrade")
-
-    said = vendor.run(f"usher grant issue 1.request --license {sold} --out 1.grant 2>&1")
-    assert "The grant lacks the offline start of the plan" in " ".join(said.split())
-    site.usher("grant install 1.grant")
-    assert not starts_offline(site, site.usher("grant pool All --plan cad:pro")["license_key"])

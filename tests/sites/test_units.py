@@ -75,8 +75,8 @@ def test_site_pools_share_the_granted_units_and_shrink_when_the_grant_does(world
     assert any("Large reserve 10 cores, but it has 6" in notice for notice in installed["notices"])
 
 
-def test_site_of_an_earlier_release_accepts_a_grant_with_units(world: World, each_release: Path) -> None:
-    site = world.site(usher=each_release)
+def test_site_of_an_earlier_release_accepts_a_grant_with_units(world: World, released: Path) -> None:
+    site = world.site(usher=released)
     site.usher("grant request --out site.request")
     line = {"product": "cad", "plan": "pro", "seats": 4, "units": {"cores": {"amount": 8}}}
     Path("terms.json").write_text(json.dumps({"customer": "Acme", "licenses": [line]}))
@@ -85,8 +85,8 @@ def test_site_of_an_earlier_release_accepts_a_grant_with_units(world: World, eac
     assert (granted["terms"]["offline"], granted["units"]["cores"]["amount"]) == ("strict", 8)
 
 
-def test_vendor_of_an_earlier_release_imports_the_report_of_a_site_with_rules(world: World, each_release: Path) -> None:
-    (vendor, sold), site = world.vendor(usher=each_release), world.site()
+def test_vendor_of_an_earlier_release_imports_the_report_of_a_site_with_rules(world: World, released: Path) -> None:
+    (vendor, sold), site = world.vendor(usher=released), world.site()
     site.usher("grant request --out site.request")
     vendor.usher(f"grant issue site.request --license {sold} --out site.grant")
     site.usher("grant install site.grant")

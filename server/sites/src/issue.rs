@@ -59,7 +59,7 @@ impl Issuer<'_> {
         );
         let fitting = Fitting {
             last,
-            version: version.min(request.version()),
+            version: version.min(request.version),
             until: until.min(point(self.claims.limits.expires_at)),
             now,
         };
@@ -89,7 +89,7 @@ impl Issuer<'_> {
             customer,
             seen: request.claims.state,
             licenses,
-            version: fitting.is_whole().then_some(fitting.version.get()),
+            version: Some(fitting.version.get()),
         };
         Ok(issue_grant(
             self.key,

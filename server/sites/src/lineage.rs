@@ -1,6 +1,6 @@
 //! Decides whether a request comes from the same copy of a site as the one before.
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use ledger::consistency::is_consistent;
 use ledger::merkle::TreeHash;
 use ledger::version::ClusterVersion;
@@ -15,8 +15,17 @@ pub(crate) const REQUEST_VALID: Seconds = Seconds::new(30 * 86_400);
 /// How far a site's clock may be ahead.
 pub(crate) const AHEAD_MAX: Seconds = Seconds::new(86_400);
 
-/// The newest cluster version of the releases whose requests state none.
-pub(crate) const UNSTATED_VERSION: ClusterVersion = ClusterVersion::V3;
+/// The oldest cluster version at which a site gets a grant.
+pub(crate) const OLDEST_VERSION: ClusterVersion = ClusterVersion::V5;
+
+/// What a site below [`OLDEST_VERSION`] must do.
+pub(crate) const UPGRADE: &str = "upgrade the site to release 0.5.0 or later, run `usher cluster upgrade finish` there, and \
+    make a new request";
+
+/// Returns the cluster version that a request or a grant states, unless it is below [`OLDEST_VERSION`].
+pub(crate) fn supported(stated: Option<u32>) -> Option<ClusterVersion> {
+    stated.map(Into::into).filter(|version| *version >= OLDEST_VERSION)
+}
 
 /// Why a request needs the vendor's decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema, thiserror::Error)]
@@ -39,7 +48,7 @@ pub(crate) enum Divergence {
 pub(crate) fn root_warning(root: KeyId) -> String {
     format!(
         "At its last request, the site did not trust the root key {root}. Send it your root file. Before it installs the \
-         grant, it must run `usher key root add vendor-root.json`, which needs release 0.4.0. Its applications need that key too."
+         grant, it must run `usher key root add vendor-root.json`. Its applications need that key too."
     )
 }
 
@@ -47,11 +56,15 @@ pub(crate) fn root_warning(root: KeyId) -> String {
 pub(crate) struct Request {
     pub(crate) key: PublicKey,
     pub(crate) claims: RequestClaims,
+    /// The site's cluster version. A grant must not contain newer settings.
+    pub(crate) version: ClusterVersion,
 }
 
 impl Request {
     pub(crate) fn verify(file: &str, now: UnixSeconds) -> Result<Self> {
         let (key, claims) = trust::verify_request(&crate::file_text(file))?;
+        let version = supported(claims.version())
+            .with_context(|| format!("it is from a site that is too old to get a grant; {UPGRADE}"))?;
         let at = claims.state.at;
         ensure!(
             now.since(at) <= REQUEST_VALID,
@@ -63,24 +76,12 @@ impl Request {
             "it is dated in the future: {at}, while the clock here shows {now}. If this clock is right, ask the site \
              to correct its clock and make a new request"
         );
-        Ok(Self { key, claims })
+        Ok(Self { key, claims, version })
     }
 
     /// Whether the site does not trust `root`, and so cannot install a grant under it.
-    ///
-    /// Sites before 0.4.0 do not list their roots. Such a site is assumed to trust the root of its `last` grant, unless
-    /// it `lacked` that root then and has not installed that grant since.
-    pub(crate) fn lacks_root(&self, root: KeyId, last: Option<&str>, lacked: bool) -> bool {
-        let had_it = || {
-            let is_installed = trust::read_grant_unverified(last?).ok()?.serial <= self.claims.serial;
-            Some(trust::root_of_grant(last?).ok()? == root && (is_installed || !lacked))
-        };
-        self.claims.trusts(root).or_else(had_it) == Some(false)
-    }
-
-    /// Returns the site's cluster version. A grant must not contain newer settings.
-    pub(crate) fn version(&self) -> ClusterVersion {
-        self.claims.version().map_or(UNSTATED_VERSION, Into::into)
+    pub(crate) fn lacks_root(&self, root: KeyId) -> bool {
+        self.claims.trusts(root) == Some(false)
     }
 
     /// Compares the request with the site's last grant. `roots` are the vendor's root keys. An error means that the
@@ -128,7 +129,7 @@ impl Request {
 
 #[cfg(test)]
 mod tests {
-    use trust::{AuditHash, Continuation, SigningKey, sign_request};
+    use trust::{AuditHash, Continuation, RootSet, SigningKey, sign_request};
 
     use super::*;
 
@@ -147,10 +148,17 @@ mod tests {
                 size: 2,
                 root,
             },
-            continues: vec![Continuation {
-                size: 1,
-                proof: vec![AuditHash(*second.as_bytes())],
-            }],
+            continues: vec![
+                Continuation::of_site(
+                    OLDEST_VERSION.get(),
+                    &RootSet::new([SigningKey::from_seed([9; 32].into()).public()])?,
+                    None,
+                ),
+                Continuation {
+                    size: 1,
+                    proof: vec![AuditHash(*second.as_bytes())],
+                },
+            ],
         };
         Request::verify(
             &sign_request(&SigningKey::from_seed([key; 32].into()), &claims)?,

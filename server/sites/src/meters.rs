@@ -2,7 +2,6 @@
 
 use ledger::Ledger;
 use ledger::id::LicenseId;
-use ledger::version::Feature;
 use trust::{GrantClaims, GrantedLicense};
 
 use crate::terms::active;
@@ -19,23 +18,14 @@ pub(crate) fn left_out(
     let Some(plan) = plan.and_then(|it| ledger.plan_by_code(it.id, code)) else {
         return Vec::new();
     };
-    let is_too_old = grant.version.is_none_or(|it| it < Feature::Meters.since().get());
     let warning = |name: &str| {
         let mut licenses = chosen.iter().filter_map(|id| active(ledger, *id));
         let is_limited = |id| ledger.meter(id, name).is_some_and(|meter| meter.allowance.is_some());
-        let why = match licenses.find(|it| it.plan == plan.id && is_limited(it.id)) {
-            Some(limited) => format!(
-                "it is limited for {}, and a site gets only unlimited meters",
-                limited.id
-            ),
-            None => is_too_old.then(|| {
-                "the site gets meters with its first renewal after it has finished the upgrade to release 0.5.0"
-                    .to_owned()
-            })?,
-        };
+        let limited = licenses.find(|it| it.plan == plan.id && is_limited(it.id))?.id;
         let site = &grant.cluster;
         Some(format!(
-            "{product}:{code}: spending {name} fails at the site {site}, because {why}."
+            "{product}:{code}: spending {name} fails at the site {site}, because it is limited for {limited}, and a site gets only \
+             unlimited meters."
         ))
     };
     let names = ledger.plan_settings(plan.id).meters.keys();

@@ -2,7 +2,6 @@
 //! changes a license, and not at the next renewal.
 
 use ledger::Ledger;
-use ledger::catalogue::PlanSetting;
 use ledger::id::LicenseId;
 use ledger::time::At;
 use trust::{GrantClaims, GrantedLicense};
@@ -14,7 +13,7 @@ use usher_node::signer::{point, seconds};
 use usher_reports::sites::at_site::at_site;
 
 use crate::fitting::{Fitted, Fitting, plan_of};
-use crate::lineage::{UNSTATED_VERSION, root_warning};
+use crate::lineage::{OLDEST_VERSION, UPGRADE, root_warning, supported};
 use crate::record::{SiteRecord, site_id};
 use crate::{meters, terms};
 
@@ -25,7 +24,7 @@ const NOTICES_MAX: usize = 20;
 pub(crate) struct Notice {
     about: Vec<LicenseId>,
     pub(crate) text: String,
-    /// Whether even a renewal cannot give the site what was sold.
+    /// Whether even a renewal cannot give the site what was sold. `alerts` lists a site that is too old separately.
     is_alert: bool,
 }
 
@@ -50,16 +49,36 @@ pub fn about(api: &Api, granted: Granted) -> Vec<String> {
     meant.map(|notice| notice.text).take(NOTICES_MAX).collect()
 }
 
-/// Returns the notices about licenses that their sites cannot accept. Yields to other tasks after each site.
+/// Returns the notices about all sites that are too old to renew, and about licenses that their sites cannot accept.
+/// Yields to other tasks after each site.
 pub async fn alerts(api: &Api) -> Vec<String> {
-    let mut texts = Vec::new();
-    for site in documents::each::<SiteRecord>(api.cluster(), None) {
-        let alerts = of_record(api, &site.value).into_iter().filter(|notice| notice.is_alert);
-        texts.extend(alerts.map(|notice| notice.text));
+    let (mut texts, mut of_licenses) = (Vec::new(), Vec::new());
+    for Stored { value: record, .. } in documents::each::<SiteRecord>(api.cluster(), None) {
+        if let Ok(last) = trust::read_grant_unverified(&record.grant) {
+            texts.extend(api.cluster().ledger(|ledger| too_old(ledger, &record, &last)));
+            let alerts = of_site(api, &record, &last)
+                .into_iter()
+                .filter(|notice| notice.is_alert);
+            of_licenses.extend(alerts.map(|notice| notice.text));
+        }
         tokio::task::yield_now().await;
     }
-    texts.truncate(NOTICES_MAX);
+    texts.extend(of_licenses.into_iter().take(NOTICES_MAX));
     texts
+}
+
+/// Returns the warning for a site that may be too old to renew. A grant states the lower of the site's and the vendor's
+/// version, so the site may have been upgraded already. There is no warning once the site has nothing left to renew.
+fn too_old(ledger: &Ledger, record: &SiteRecord, last: &GrantClaims) -> Option<String> {
+    let is_in_use = || record.licenses.iter().any(|id| terms::active(ledger, *id).is_some());
+    (supported(last.version).is_none() && is_in_use()).then(|| {
+        format!(
+            "The grant of {} is from before release 0.5.0. Its end is {}. A site with an earlier release cannot renew: \
+             ask its administrator to {UPGRADE}.",
+            site_name(last),
+            Timestamp(point(last.expires_at))
+        )
+    })
 }
 
 fn of_record(api: &Api, record: &SiteRecord) -> Vec<Notice> {
@@ -78,7 +97,7 @@ pub(crate) fn of_site(api: &Api, record: &SiteRecord, last: &GrantClaims) -> Vec
         .map(|(_, it)| point(it.limits.expires_at));
     let fitting = Fitting {
         last: Some(last),
-        version: last.version.map_or(UNSTATED_VERSION, Into::into),
+        version: supported(last.version).unwrap_or(OLDEST_VERSION),
         until: certified
             .filter(|end| *end > now)
             .map_or(until, |end| end.min(until))
@@ -104,6 +123,12 @@ pub(crate) fn of_site(api: &Api, record: &SiteRecord, last: &GrantClaims) -> Vec
             is_alert: false,
         }));
     }
+    let too_old = api.cluster().ledger(|ledger| too_old(ledger, record, last));
+    notices.extend(too_old.map(|text| Notice {
+        about: record.licenses.clone(),
+        text,
+        is_alert: false,
+    }));
     let lacking = trust::root_of_grant(&record.grant).ok().filter(|_| record.lacks_root);
     // With self-renewal this is an alert, because no person handles the renewal who would notice and send the site the
     // root file.
@@ -170,24 +195,7 @@ fn of_plan(fitted: &Fitted, last: &GrantClaims, fitting: &Fitting<'_>) -> Vec<No
             "{plan} cannot be granted to {site}, so renewals {effect}: {obstacle:#}."
         ))];
     }
-    let lacking = fitted
-        .sold
-        .settings
-        .to_list()
-        .into_iter()
-        .filter(|it| it.needs().since() > fitting.version && !matches!(it, PlanSetting::Meters(_)));
-    let lack = |setting: PlanSetting| {
-        let what = match setting {
-            PlanSetting::Additions(_) => "seats and units with an earlier end".to_owned(),
-            other => other.name().replace('_', " "),
-        };
-        format!(
-            "The grant lacks the {what} of the plan {}: {site} gets this with its first renewal after both sides have \
-             finished the upgrade to release 0.4.0.",
-            fitted.sold.terms.plan.name
-        )
-    };
-    let mut texts: Vec<_> = lacking.map(lack).collect();
+    let mut texts = Vec::new();
     let granted = last.licenses.iter().find(|it| plan_of(it) == *plan);
     if !granted
         .zip(fitted.claims.first())

@@ -137,14 +137,6 @@ impl Order<'_> {
             bail!("{divergence} Check that --previous is its last grant. To issue the grant anyway, add --allow.");
         }
         let contents = self.contents(request.claims.cluster.as_str(), now).context("--terms")?;
-        let mut settings = contents.licenses.iter().flat_map(|license| license.settings.to_list());
-        if let Some(newer) = settings.find(|setting| setting.needs().since() > request.version()) {
-            bail!(
-                "--terms: {}: the site must first finish its upgrade to cluster version {}; until then, leave this out",
-                newer.name(),
-                newer.needs().since()
-            );
-        }
         // The root certifies its own key, because a site's chain must have two certificates to be recognised.
         let claims = IssuerClaims {
             issuer: root.kid(),
@@ -164,8 +156,9 @@ impl Order<'_> {
             certificate: &certificate,
             claims: &claims,
         };
-        let lacks_root = request.lacks_root(root.kid(), self.previous.map(crate::file_text).as_deref(), false);
-        let warning = lacks_root.then(|| crate::lineage::root_warning(root.kid()));
+        let warning = request
+            .lacks_root(root.kid())
+            .then(|| crate::lineage::root_warning(root.kid()));
         Ok((issuer.issue(&request, last.as_ref(), contents, now)?, warning))
     }
 

@@ -3,8 +3,6 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, bail};
-use ledger::Ledger;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use trust::{Artefact, GrantClaims, GrantedAddition, GrantedLicense, LicenseUsage, SiteState, UsageClaims, UsedHour};
@@ -232,12 +230,9 @@ impl UsageSummary {
 
     /// The totals for the site's record. Thousands of units would not fit there, and the statistics of the licenses have
     /// them anyway.
-    pub(crate) fn for_record(mut self, ledger: &Ledger) -> Self {
+    pub(crate) fn for_record(mut self) -> Self {
         for license in &mut self.licenses {
             license.unit_peaks.clear();
-            if !ledger.supports(Feature::Meters) {
-                license.meter_totals.clear();
-            }
         }
         self
     }

@@ -41,9 +41,8 @@ impl Continuation {
     /// Builds a pseudo-continuation that carries the site's cluster version, which decides what a grant may contain,
     /// and the root keys that the site trusts.
     ///
-    /// These values cannot be new claims, because a vendor before 0.4.0 refuses a request with an unknown claim. Such a
-    /// vendor does ignore a continuation whose size it has not seen, and no request has an empty log. So the
-    /// pseudo-continuation has the size 0. Its first hash ends with the version. The other hashes are the ids of the
+    /// The pseudo-continuation has the size 0, which no real one has, because no request has an empty log.
+    /// Its first hash ends with the version. The other hashes are the ids of the
     /// root keys, starting with the root of the `installed` grant.
     pub fn of_site(version: u32, roots: &RootSet, installed: Option<KeyId>) -> Self {
         let mut hash = [0; 32];

@@ -44,8 +44,7 @@ pub struct LicenseUsage {
     pub additions: Vec<super::GrantedAddition>,
     /// The hours with usage.
     pub hours: Vec<UsedHour>,
-    /// The daily usage of units and activations. It is only reported if the grant has the claim `ver`, because older
-    /// vendors refuse a report with this claim.
+    /// The daily usage of units and activations. Reports of earlier releases can lack it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub days: Option<UsedDays>,
     /// What the site has used of each meter since it began. It is reported only if the grant has meters.

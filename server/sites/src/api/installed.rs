@@ -6,7 +6,6 @@ use ledger::Ledger;
 use ledger::command::Command;
 use ledger::site::PutGrant;
 use ledger::time::At;
-use ledger::version::Feature;
 use serde::Serialize;
 use trust::{GrantClaims, SiteFileError, VerifyError};
 use usher_api::Api;
@@ -135,12 +134,6 @@ pub(super) fn install(api: &Api, claims: &GrantClaims, file: &str) -> Result<Com
     let licenses: Vec<_> = licenses
         .collect::<Option<_>>()
         .ok_or_else(|| invalid("a license has a malformed id"))?;
-    if claims.version.is_some() {
-        api.require(Feature::WholeGrants, "file")?;
-    }
-    for license in &licenses {
-        api.require(license.needs(), "file")?;
-    }
     let (serial, file) = (claims.serial, file.into());
     Ok(PutGrant { serial, file, licenses }.into())
 }

@@ -7,7 +7,6 @@ use ledger::catalogue::LicenseStatus;
 use ledger::id::LicenseId;
 use ledger::sharing::Tenure;
 use ledger::time::At;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -181,10 +180,9 @@ pub(super) async fn fetch_renewal(
 /// The warning for a site that lacks the root key of this cluster's certificate.
 pub(super) fn lacks_root(api: &Api, request: &Request) -> Option<String> {
     let (_, certificate) = api.signer().certificate_for_sites()?;
-    let record = Known::find(api, request.claims.cluster.as_str()).map(|known| known.stored.value);
-    let (last, lacked) = record.map(|it| (it.grant, it.lacks_root)).unzip();
-    let lacks = request.lacks_root(certificate.issuer, last.as_deref(), lacked == Some(true));
-    lacks.then(|| root_warning(certificate.issuer))
+    request
+        .lacks_root(certificate.issuer)
+        .then(|| root_warning(certificate.issuer))
 }
 
 /// Compares a request with its site's last grant.
@@ -323,13 +321,11 @@ impl<'a> Case<'a> {
         let last = self.known.as_ref().map(|known| &known.grant);
         let (before, held) = (record.licenses.clone(), record.held());
         let licenses = cluster.ledger(|ledger| {
-            if let Some(last) = last.filter(|_| ledger.supports(Feature::EarlierGrants)) {
+            if let Some(last) = last {
                 record.note_earlier(ledger, last, self.request.claims.serial);
             }
             let licenses = choose(ledger, record, new);
-            if ledger.supports(Feature::EarlierGrants) {
-                record.note_dropped(&before);
-            }
+            record.note_dropped(&before);
             licenses
         });
         if let Some(Timestamp(end)) = new.and_then(|new| new.expires_at) {
@@ -341,8 +337,7 @@ impl<'a> Case<'a> {
             certificate: &certificate,
             claims: &claims,
         };
-        let can_be_stored = cluster.ledger(|ledger| ledger.supports(Feature::RootSuccessors));
-        record.lacks_root = can_be_stored && lacks_root(self.api, &self.request).is_some();
+        record.lacks_root = lacks_root(self.api, &self.request).is_some();
         record.grant = issuer
             .issue(&self.request, last, contents, self.now)
             .map_err(impossible)?;

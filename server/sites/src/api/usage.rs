@@ -91,7 +91,7 @@ pub(super) async fn report_site_usage(
     }
     let (from, mut licenses) = (from.max(kept_from), Vec::new());
     for license in &grant.licenses {
-        licenses.push(usage_of(&api, license, (from, to), grant.version.is_some()).await?);
+        licenses.push(usage_of(&api, license, (from, to)).await?);
     }
     let claims = UsageClaims {
         cluster: api.signer().cluster(),
@@ -108,14 +108,8 @@ pub(super) async fn report_site_usage(
     }))
 }
 
-/// Collects the usage of a granted license. `with_days` says whether the vendor's release can read additions, and the
-/// daily units and activations.
-async fn usage_of(
-    api: &ReportsApi,
-    license: &GrantedLicense,
-    period: (At, At),
-    with_days: bool,
-) -> Result<LicenseUsage, ApiError> {
+/// Collects the usage of a granted license.
+async fn usage_of(api: &ReportsApi, license: &GrantedLicense, period: (At, At)) -> Result<LicenseUsage, ApiError> {
     // Pools are found by plan, so that pools that were revoked under an earlier grant count too.
     let pools = |ledger: &Ledger| -> Option<Vec<LicenseId>> {
         let plan = ledger.plan_by_code(
@@ -145,9 +139,9 @@ async fn usage_of(
     Ok(LicenseUsage {
         id: license.id.clone(),
         seats: license.seats,
-        additions: if with_days { additions } else { Vec::new() },
+        additions,
         hours,
-        days: with_days.then_some(days),
+        days: Some(days),
         meters,
     })
 }
@@ -171,8 +165,7 @@ pub(super) async fn import_site_usage(
         sites::import(&api, (site, id), license, (point(claims.from), point(claims.to))).await?;
     }
     let totals = UsageSummary::of(&claims);
-    let for_record = api.cluster().ledger(|ledger| totals.clone().for_record(ledger));
-    let last = known.stored.value.usage.replace(for_record);
+    let last = known.stored.value.usage.replace(totals.clone().for_record());
     let mut transaction = Transaction::default();
     transaction.update(&known.stored).audit("import_site_usage", Some(site));
     caller.commit(&api, &body.bytes, transaction).await?;

@@ -1,27 +1,22 @@
-//! Decides what a site gets of the vendor's licenses. A license that the site cannot accept, for example because its
-//! release is too old, never blocks the others. That license keeps its terms from the last grant, limited to its
+//! Decides what a site gets of the vendor's licenses. A license that the site cannot accept, for example because it
+//! makes the grant too long, never blocks the others. That license keeps its terms from the last grant, limited to its
 //! current end and amounts.
 
 use anyhow::{Result, anyhow, ensure};
 use ledger::catalogue::TokenLimits;
 use ledger::id::LicenseId;
-use ledger::sharing::{UnitLimits, UnitTerms};
+use ledger::sharing::UnitLimits;
 use ledger::site::{GrantedAddition, GrantedLicense};
 use ledger::time::At;
-use ledger::version::{ClusterVersion, Feature};
+use ledger::version::ClusterVersion;
 use trust::{GRANT_BYTES_MAX, GrantClaims, GrantedLicense as Claims};
 use usher_node::signer::seconds;
 
 use crate::purchases::{add_up, check_alike};
 use crate::terms::{from_claims, to_claims};
 
-/// The longest grant that a site before cluster version 4 reads.
-const EARLIER_GRANT_BYTES_MAX: usize = 32 * 1024;
-
 /// The maximum size of a grant without its licenses: the header, the signature and the other claims.
 const OTHER_BYTES: usize = 2_000;
-
-const UPGRADE: &str = "finish the upgrade to release 0.4.0 at the site and here";
 
 /// The circumstances of a grant.
 pub(crate) struct Fitting<'a> {
@@ -65,14 +60,9 @@ impl Fitting<'_> {
                 .map(|it| 1 + it.units.len())
                 .sum::<usize>()
         };
-        while all.iter().map(|it| bytes(&it.claims)).sum::<usize>() + OTHER_BYTES > self.bytes_max() {
-            let most = self.bytes_max() / 1024;
-            let remedy = if self.is_whole() {
-                "remove units or entitlements"
-            } else {
-                UPGRADE
-            };
-            let obstacle = anyhow!("with it the grant would exceed {most} KiB; {remedy}");
+        while all.iter().map(|it| bytes(&it.claims)).sum::<usize>() + OTHER_BYTES > GRANT_BYTES_MAX {
+            let most = GRANT_BYTES_MAX / 1024;
+            let obstacle = anyhow!("with it the grant would exceed {most} KiB; remove units or entitlements");
             let grown = all.iter_mut().filter(|it| it.obstacle.is_none() && growth(it) > 0);
             if let Some(largest) = grown.max_by_key(|it| growth(it)) {
                 largest.keep_last(obstacle);
@@ -98,19 +88,6 @@ impl Fitting<'_> {
             plans.extend(claims.iter().map(plan_of));
         }
         all
-    }
-
-    /// Whether the site supports everything that a license can have.
-    pub(crate) fn is_whole(&self) -> bool {
-        self.version >= Feature::WholeGrants.since()
-    }
-
-    fn bytes_max(&self) -> usize {
-        if self.is_whole() {
-            GRANT_BYTES_MAX
-        } else {
-            EARLIER_GRANT_BYTES_MAX
-        }
     }
 
     /// Groups licenses by plan. Each group starts with a license whose id the site already knows. A license whose former
@@ -140,16 +117,7 @@ impl Fitting<'_> {
 
     fn fit_plan(&self, purchases: &[GrantedLicense]) -> Option<Fitted> {
         let (first, others) = purchases.split_first()?;
-        // For a site that does not support additions, the plan ends with its largest purchase. Otherwise a small
-        // purchase that lasts longer would turn the large one into an addition, which the site would lose.
-        let largest = purchases
-            .iter()
-            .map(|it| (it.plan_terms().seats, it.terms.ends_at))
-            .max();
-        let until = largest
-            .filter(|_| !self.is_whole())
-            .map_or(self.until, |(_, end)| end.min(self.until));
-        let sold = add_up(first, others, until);
+        let sold = add_up(first, others, self.until);
         let mut fitted = Fitted {
             ids: purchases.iter().map(|it| it.terms.id).collect(),
             plan: name(first),
@@ -177,21 +145,7 @@ impl Fitting<'_> {
         terms.validate(TokenLimits::LARGE)?;
         license.validate_settings()?;
         units.map_or(Ok(()), |units| units.validate(UnitLimits::Many))?;
-        let newer = [
-            (
-                "seats that are counted by system user",
-                license.needs().since() > self.version,
-            ),
-            ("so many units, or their names", units.is_some_and(UnitTerms::are_many)),
-            (
-                "entitlements of more than 256 bytes",
-                terms.validate(TokenLimits::SMALL).is_err(),
-            ),
-        ];
-        match newer.into_iter().find(|(_, has)| *has && !self.is_whole()) {
-            Some((what, _)) => Err(anyhow!("the site cannot take {what}; {UPGRADE}")),
-            None => Ok(to_claims(&license)?),
-        }
+        Ok(to_claims(&license)?)
     }
 
     /// Returns the claims of these licenses from the last grant, limited to their current end and amounts.

@@ -15,7 +15,7 @@ use ledger::outcome::{Outcome, Rejection};
 use ledger::people::User;
 use ledger::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, SystemUser};
 use ledger::sharing::{
-    ChangeUnits, CountedFeature, Counter, Counting, Effect, Facts, Rule, Rules, Subject, Unit, UnitChange,
+    ChangeUnits, CountedFeature, Counter, Counting, Effect, Facts, Rule, Rules, Subject, Unit, UnitChange, UnitTerms,
 };
 use ledger::site::PutGrant;
 use ledger::time::Span;
@@ -214,10 +214,10 @@ fn with_units(count: usize) -> PlanSettings {
     }
 }
 
-fn fit(vendor: &Cluster, last: Option<&GrantClaims>, version: ClusterVersion) -> Vec<Fitted> {
+fn fit(vendor: &Cluster, last: Option<&GrantClaims>) -> Vec<Fitted> {
     Fitting {
         last,
-        version,
+        version: ClusterVersion::NEWEST,
         until: day(90),
         now: START,
     }
@@ -256,7 +256,7 @@ fn purchases_of_one_plan_add_up_with_their_own_ends() {
         count: 7,
         until: day(60),
     });
-    let [claims] = &grant(fit(&vendor, None, ClusterVersion::V4)).licenses[..] else {
+    let [claims] = &grant(fit(&vendor, None)).licenses[..] else {
         panic!("one license")
     };
     assert_eq!(
@@ -271,7 +271,7 @@ fn purchases_of_one_plan_add_up_with_their_own_ends() {
     assert_eq!(additions, [(seconds(day(30)), 5, 11)]);
 
     vendor.license(4, plan, 1, None, flags(2));
-    let [fitted] = &fit(&vendor, None, ClusterVersion::V4)[..] else {
+    let [fitted] = &fit(&vendor, None)[..] else {
         panic!("one plan")
     };
     assert!(fitted.claims.is_empty() && format!("{:?}", fitted.obstacle).contains("different entitlements"));
@@ -286,9 +286,13 @@ fn a_license_that_the_site_cannot_take_keeps_its_last_terms_within_its_present_a
         vendor.license(2, plans[1], seats, None, Entitlements::new());
         vendor
     };
-    let last = grant(fit(&sell(flags(1), 5, None), None, ClusterVersion::V3));
-    for (seats, kept) in [(3, 3), (9, 5)] {
-        let fitted = fit(&sell(flags(40), seats, Some(day(40))), Some(&last), ClusterVersion::V3);
+    let last = grant(fit(&sell(flags(1), 5, None), None));
+    for (seats, kept) in [(3, 4), (9, 5)] {
+        let mut vendor = sell(flags(2), seats, Some(day(40)));
+        // A further license of the same plan with other entitlements cannot be added to the first.
+        let plan = vendor.ledger.license(id(1)).unwrap().plan;
+        vendor.license(3, plan, 1, Some(day(40)), flags(3));
+        let fitted = fit(&vendor, Some(&last));
         assert!(fitted[0].obstacle.is_some() && fitted[1].obstacle.is_none());
         let granted = grant(fitted).licenses;
         let seen: Vec<_> = granted
@@ -297,8 +301,6 @@ fn a_license_that_the_site_cannot_take_keeps_its_last_terms_within_its_present_a
             .collect();
         assert_eq!(seen, [(kept, 1, seconds(day(40))), (seats, 0, seconds(day(90)))]);
     }
-    let whole = grant(fit(&sell(flags(40), 9, None), Some(&last), ClusterVersion::V4));
-    assert_eq!(whole.licenses[0].entitlements.len(), 40);
 }
 
 /// A vendor with licenses of one plan. Each tuple has a license's seats, the day of its end, and its number of
@@ -314,20 +316,9 @@ fn with_purchases(purchases: &[(u32, u64, usize)]) -> Cluster {
 
 #[test]
 fn a_further_purchase_takes_no_seats_from_a_site() {
-    let last = grant(fit(
-        &with_purchases(&[(5, 30, 1), (10, 200, 1)]),
-        None,
-        ClusterVersion::V4,
-    ));
+    let last = grant(fit(&with_purchases(&[(5, 30, 1), (10, 200, 1)]), None));
     let unlike = with_purchases(&[(5, 200, 2), (20, 200, 1)]);
-    assert_eq!(
-        grant(fit(&unlike, Some(&last), ClusterVersion::V4)).licenses[0].seats,
-        15
-    );
-
-    let small_and_long = with_purchases(&[(100, 60, 1), (5, 365, 1)]);
-    let earlier = &grant(fit(&small_and_long, None, ClusterVersion::V3)).licenses[0];
-    assert_eq!((earlier.seats, earlier.expires_at), (105, seconds(day(60))));
+    assert_eq!(grant(fit(&unlike, Some(&last))).licenses[0].seats, 15);
 }
 
 #[test]
@@ -340,8 +331,8 @@ fn a_license_that_makes_the_grant_too_long_does_not_block_the_others() {
         }
         vendor
     };
-    let last = grant(fit(&sell(1), None, ClusterVersion::V4));
-    let renewed = grant(fit(&sell(512), Some(&last), ClusterVersion::V4)).licenses;
+    let last = grant(fit(&sell(1), None));
+    let renewed = grant(fit(&sell(512), Some(&last))).licenses;
     let large = renewed
         .iter()
         .filter(|it| it.units.as_ref().unwrap().amounts.len() == 512);
@@ -534,7 +525,7 @@ proptest! {
             rules.extend([(Effect::Reserve(2), Counter::named("memory"), "u1"), (Effect::Maximum(3), Counter::named("u0"), "u2")]);
         }
 
-        let granted = grant(fit(&vendor, None, ClusterVersion::NEWEST)).licenses;
+        let granted = grant(fit(&vendor, None)).licenses;
         let licenses = granted.iter().filter_map(|it| from_claims(it, [9; 16])).collect();
         site.change(PutGrant { serial: 1, file: "file".into(), licenses }.into());
         let allotment = site.ledger.site().unwrap().allotments[0].clone();
