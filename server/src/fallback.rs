@@ -3,8 +3,6 @@
 use axum::extract::{Request, State};
 use axum::http::{Method, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
-use ledger::Ledger;
-use ledger::version::ClusterVersion;
 use usher_api::Api;
 use usher_api::http::extract::echo;
 use usher_api::http::problem::ApiError;
@@ -15,11 +13,7 @@ use crate::console::{self, Miss};
 pub(crate) async fn console(State(api): State<Api>, request: Request) -> Response {
     match console::answer(&*api.config().platform.entropy, &api.base_path(), &request) {
         Ok(response) => response,
-        Err(Miss::Path) => {
-            let is_upgrading = api.cluster().ledger(Ledger::cluster_version) < ClusterVersion::NEWEST;
-            let again = console::mixed_releases::ask_again(request.uri()).filter(|_| is_upgrading);
-            again.unwrap_or_else(|| unknown_route(request.uri()).into_response())
-        }
+        Err(Miss::Path) => unknown_route(request.uri()).into_response(),
         Err(Miss::Method) => ([console::ALLOWED], unknown_method(request.method().clone()).await).into_response(),
     }
 }

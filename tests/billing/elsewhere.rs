@@ -4,7 +4,6 @@
 use ledger::catalogue::{LicenseStatus, UpdateLicense};
 use ledger::command::Command;
 use ledger::time::{At, Span};
-use ledger::version::ClusterVersion;
 use usher_bench::splitmix::Chance;
 use usher_billing::days;
 use usher_billing::elsewhere::sale::{Sold, StatedTerms, Statement};
@@ -41,7 +40,7 @@ fn statement(chance: &mut Chance, nth: u64, now: At) -> Statement {
 
 /// Runs one history. With `ignores_order`, every statement claims to be the newest when it arrives.
 fn run(seed: u64, ignores_order: bool) {
-    let (mut chance, mut vendor) = (Chance(seed), Vendor::new(ClusterVersion::NEWEST));
+    let (mut chance, mut vendor) = (Chance(seed), Vendor::new());
     let count = 1 + chance.below(5);
     let mut statements: Vec<_> = (0..count as u64)
         .map(|nth| statement(&mut chance, nth, vendor.now))
@@ -140,7 +139,7 @@ fn planted_trust_in_the_order_of_arrival_is_caught() {
 
 #[test]
 fn seats_and_time_that_were_added_here_stay_on_top_of_what_the_shop_states() {
-    let mut vendor = Vendor::new(ClusterVersion::NEWEST);
+    let mut vendor = Vendor::new();
     let start = vendor.now;
     let state = |vendor: &mut Vendor, seats, length| {
         vendor.wait(Span::from_secs(1));

@@ -3,7 +3,6 @@
 use ledger::command::Command;
 use ledger::outcome::Rejection;
 use ledger::time::{At, Span};
-use ledger::version::ClusterVersion;
 use usher_billing::compare::needs_fetch;
 use usher_billing::days;
 use usher_billing::history::with_ends;
@@ -47,7 +46,6 @@ impl History {
     pub(crate) fn run(seed: u64, fault: Option<Fault>) -> Self {
         let mut chance = Chance(seed);
         let on_refund = [OnRefund::End, OnRefund::Revoke, OnRefund::Keep][chance.below(3)];
-        let is_upgraded = on_refund == OnRefund::Keep || chance.below(2) == 0;
         let policy = Policy {
             grace_days: [1, 15][chance.below(2)],
             on_refund,
@@ -56,11 +54,7 @@ impl History {
         let mut history = Self {
             watch: Watch::new(policy),
             chance,
-            vendor: Vendor::new(if is_upgraded {
-                ClusterVersion::V3
-            } else {
-                ClusterVersion::V2
-            }),
+            vendor: Vendor::new(),
             stripe: Vec::new(),
             events: Vec::new(),
             nodes: Vec::new(),

@@ -49,7 +49,7 @@ pub(crate) struct Vendor {
 }
 
 impl Vendor {
-    pub(crate) fn new(version: ClusterVersion) -> Self {
+    pub(crate) fn new() -> Self {
         let mut vendor = Self {
             ledger: Ledger::new(),
             lookup: LookupKey::from_bytes([7; 32]),
@@ -67,7 +67,9 @@ impl Vendor {
                     spki: SecretHash::from_bytes([6; 32]),
                 },
             },
-            Command::RaiseClusterVersion { version },
+            Command::RaiseClusterVersion {
+                version: ClusterVersion::NEWEST,
+            },
             Command::CreateCustomer(CreateCustomer {
                 id: CUSTOMER,
                 name: "Acme".into(),

@@ -5,12 +5,11 @@ use std::time::Duration;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ledger::time::Span;
-use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use trust::{EndlessClaims, PermitClaims, PermitExpectations, UnixSeconds, issue_endless_certificate, verify_permit};
 
-use crate::support::{Answer, Options, Sold, TestServer, client, leap, text, until, with_clock};
+use crate::support::{Answer, Sold, TestServer, client, leap, text, until, with_clock};
 
 const DAY: u64 = 86_400;
 
@@ -452,22 +451,6 @@ async fn invalid_activation_settings_are_refused_and_the_error_names_the_field()
         let problem = server.patch("/plans/pro", change).await.problem(400, "INVALID_REQUEST");
         assert_eq!(problem["errors"][0]["field"], field, "{problem}");
     }
-}
-
-#[tokio::test]
-async fn activations_are_unavailable_until_the_cluster_upgrade_is_finished() {
-    let server = TestServer::with(Options {
-        cluster_version: ClusterVersion::V2,
-        ..Options::default()
-    })
-    .await;
-    let sold = server.sell(json!({})).await;
-    let refused = server.patch("/plans/pro", json!({"seat": "activation"})).await;
-    assert!(text(&refused.body["detail"]).contains("upgrade"), "{}", refused.body);
-    let seat = Machine::number(1)
-        .acquire(&server, &sold.key, &[("Usher-Released", "2999-01-01")])
-        .await;
-    assert!(seat.expect(200)["session_id"].is_string());
 }
 
 #[tokio::test]

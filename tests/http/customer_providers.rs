@@ -1,10 +1,9 @@
 //! Identity providers for one customer, and groups from a provider's claim.
 
-use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::provider::{Key, with};
-use crate::support::{Answer, Options, TestServer, text};
+use crate::support::{Answer, text};
 use crate::users::World;
 
 /// Adds an identity provider for the test's customer. It has the same issuer as the vendor's provider, but the
@@ -152,29 +151,6 @@ async fn rules_match_the_groups_claim_and_a_token_without_the_claim_cannot_evade
         .await;
     assert_eq!(cleared.expect(200).get("groups_claim"), None);
     assert_eq!(status(json!({"groups": ["Staff"]})).await, 403);
-}
-
-#[tokio::test]
-async fn customer_providers_and_group_claims_are_refused_until_the_cluster_upgrade_is_finished() {
-    let server = TestServer::with(Options {
-        cluster_version: ClusterVersion::V2,
-        ..Options::default()
-    })
-    .await;
-    server.sell(json!({})).await;
-    let new = json!({"name": "Acme", "kind": "oidc", "issuer": "https://id.acme.example", "accept_on_acquire": true, "audience": "coditect"});
-    for more in [json!({"customer": "crm-1"}), json!({"groups_claim": "groups"})] {
-        let refused = server.post("/identity-providers", with(new.clone(), &more)).await.body;
-        assert!(
-            refused.to_string().contains("after the upgrade is finished"),
-            "{refused}"
-        );
-    }
-    server.post("/identity-providers", new).await.expect(201);
-    server
-        .patch("/identity-providers/Acme", json!({"groups_claim": null}))
-        .await
-        .expect(200);
 }
 
 #[tokio::test]

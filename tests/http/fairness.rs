@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ledger::row::Row;
-use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -79,36 +78,30 @@ impl TestServer {
 
 #[tokio::test]
 async fn refusals_beyond_the_budget_keep_their_error_code_but_are_counted_instead_of_stored() {
-    for cluster_version in [ClusterVersion::V1, ClusterVersion::V2, ClusterVersion::NEWEST] {
-        let server = TestServer::with(Options {
-            cluster_version,
-            ..with(small())
-        })
-        .await;
-        let sold = server.sell_and_revoke().await;
-        let before = server.audit_size();
-        server.refuse(&sold, 50).await;
-        let recorded = server.audit_size() - before;
-        assert_eq!(recorded, 5, "half of the budget, and the holder's part of the rest");
-        let is_refusal = |row: &&Row| matches!(row, Row::Answer(answer) if format!("{answer:?}").contains("Revoked"));
-        assert_eq!(server.rows().iter().filter(is_refusal).count(), 5);
+    let server = TestServer::with(with(small())).await;
+    let sold = server.sell_and_revoke().await;
+    let before = server.audit_size();
+    server.refuse(&sold, 50).await;
+    let recorded = server.audit_size() - before;
+    assert_eq!(recorded, 5, "half of the budget, and the holder's part of the rest");
+    let is_refusal = |row: &&Row| matches!(row, Row::Answer(answer) if format!("{answer:?}").contains("Revoked"));
+    assert_eq!(server.rows().iter().filter(is_refusal).count(), 5);
 
-        let license = format!("/licenses/{}", sold.license);
-        let hours = server.get(&format!("{license}/usage")).await.expect(200);
-        let sum = |member: &str| -> u64 {
-            let hours = hours["items"].as_array().unwrap().iter();
-            hours.filter_map(|hour| hour[member]["license_revoked"].as_u64()).sum()
-        };
-        assert_eq!((sum("refusals"), sum("refusals_counted")), (5, 45));
-        let peaks = server.get(&format!("{license}/analytics/peaks")).await.expect(200);
-        assert_eq!(peaks["refusals_counted"], 45);
-        assert_eq!(server.get("/summary").await.expect(200)["refusals"]["counted"], 45);
-        assert_eq!(server.limited().await, [("refusals".to_owned(), 45)]);
-        let warning = text(&server.get("/cluster/limits").await.expect(200)["warnings"][0]);
-        assert!(warning.contains(&sold.license) && warning.contains("Acme"), "{warning}");
-        let metric = server.metric("usher_limited_calls_total{limit=\"refusals\"}").await;
-        assert_eq!(metric, Some(45.0));
-    }
+    let license = format!("/licenses/{}", sold.license);
+    let hours = server.get(&format!("{license}/usage")).await.expect(200);
+    let sum = |member: &str| -> u64 {
+        let hours = hours["items"].as_array().unwrap().iter();
+        hours.filter_map(|hour| hour[member]["license_revoked"].as_u64()).sum()
+    };
+    assert_eq!((sum("refusals"), sum("refusals_counted")), (5, 45));
+    let peaks = server.get(&format!("{license}/analytics/peaks")).await.expect(200);
+    assert_eq!(peaks["refusals_counted"], 45);
+    assert_eq!(server.get("/summary").await.expect(200)["refusals"]["counted"], 45);
+    assert_eq!(server.limited().await, [("refusals".to_owned(), 45)]);
+    let warning = text(&server.get("/cluster/limits").await.expect(200)["warnings"][0]);
+    assert!(warning.contains(&sold.license) && warning.contains("Acme"), "{warning}");
+    let metric = server.metric("usher_limited_calls_total{limit=\"refusals\"}").await;
+    assert_eq!(metric, Some(45.0));
 }
 
 #[tokio::test]

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use ledger::version::ClusterVersion;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
@@ -65,7 +64,7 @@ struct World {
 }
 
 impl World {
-    async fn new(cluster_version: ClusterVersion) -> Self {
+    async fn new() -> Self {
         let api_limits = ApiLimits {
             failed_lookups_burst: 100_000,
             failed_sign_ins_burst: 100_000,
@@ -73,7 +72,6 @@ impl World {
         };
         let server = TestServer::with(Options {
             api_limits,
-            cluster_version,
             ..Options::default()
         })
         .await;
@@ -224,7 +222,8 @@ impl World {
     }
 }
 
-async fn check_random_changes(version: ClusterVersion) {
+#[tokio::test]
+async fn old_credentials_stop_working_when_an_account_passes_to_another_user() {
     let event = prop_oneof![
         4 => Just(Event::Occupy),
         1 => Just(Event::NewAddress),
@@ -233,22 +232,15 @@ async fn check_random_changes(version: ClusterVersion) {
         1 => Just(Event::Reset),
     ];
     let mut runner = TestRunner::deterministic();
-    let mut runs = (0..version.get()).map(|_| {
-        prop::collection::vec(&event, 50)
-            .new_tree(&mut runner)
-            .unwrap()
-            .current()
-    });
-    let events = runs.by_ref().last().unwrap();
-    let (mut world, mut ended, mut kinds) = (World::new(version).await, Vec::new(), BTreeSet::new());
-    // Cluster version 1 cannot store that user tokens and login codes have ended.
-    let can_end = |held: &Credential| {
-        version > ClusterVersion::V1 || !matches!(held, Credential::UserToken(_) | Credential::LoginCode(_))
-    };
+    let events = prop::collection::vec(&event, 50)
+        .new_tree(&mut runner)
+        .unwrap()
+        .current();
+    let (mut world, mut ended, mut kinds) = (World::new().await, Vec::new(), BTreeSet::new());
     let last = [Event::Place(0), Event::Occupy, Event::Place(2), Event::Occupy];
     for event in events.into_iter().chain(last) {
         let (now, person) = world.run(event).await;
-        for credential in now.into_iter().filter(can_end) {
+        for credential in now {
             assert!(
                 !world.works(&credential).await,
                 "{credential:?} after {event:?}: {person}"
@@ -261,31 +253,12 @@ async fn check_random_changes(version: ClusterVersion) {
     for credential in &ended {
         assert!(!world.works(credential).await, "{credential:?}");
     }
-    assert_eq!(
-        kinds.len(),
-        if version == ClusterVersion::V1 { 5 } else { 7 },
-        "{kinds:?}"
-    );
-}
-
-#[tokio::test]
-async fn old_credentials_stop_working_when_an_account_passes_to_another_user() {
-    check_random_changes(ClusterVersion::NEWEST).await;
-}
-
-#[tokio::test]
-async fn old_credentials_stop_working_when_an_account_passes_to_another_user_at_cluster_version_2() {
-    check_random_changes(ClusterVersion::V2).await;
-}
-
-#[tokio::test]
-async fn old_logins_stop_working_when_an_account_passes_to_another_user_at_cluster_version_1() {
-    check_random_changes(ClusterVersion::V1).await;
+    assert_eq!(kinds.len(), 7, "{kinds:?}");
 }
 
 #[tokio::test]
 async fn retried_account_change_returns_the_same_set_up_link_and_changes_nothing() {
-    let world = World::new(ClusterVersion::NEWEST).await;
+    let world = World::new().await;
     for (key, change) in [
         ("a", json!({"email": "ann@example.org"})),
         ("b", json!({"role": "operator"})),
@@ -304,7 +277,7 @@ async fn retried_account_change_returns_the_same_set_up_link_and_changes_nothing
 
 #[tokio::test]
 async fn refused_move_to_another_customer_leaves_the_person_unchanged() {
-    let mut world = World::new(ClusterVersion::NEWEST).await;
+    let mut world = World::new().await;
     world.occupy().await;
     for (change, code) in [
         (
@@ -325,7 +298,7 @@ async fn refused_move_to_another_customer_leaves_the_person_unchanged() {
 
 #[tokio::test]
 async fn duplicate_email_error_names_the_other_customer_only_to_staff() {
-    let world = World::new(ClusterVersion::NEWEST).await;
+    let world = World::new().await;
     let ann = json!({"email": "ann@example.com", "name": "Ann", "role": "member", "customer": "crm-1"});
     let detail = |answer: Answer| text(&answer.problem(409, "ALREADY_EXISTS")["detail"]);
     assert!(detail(world.server.post("/people", ann.clone()).await).contains("\"Other\""));
@@ -342,7 +315,7 @@ async fn a_call_whose_body_arrives_after_the_callers_access_was_reset_is_refused
         ("/me/user-tokens", "{}"),
         ("/tokens", r#"{"name":"Late","scope":"admin"}"#),
     ] {
-        let mut world = World::new(ClusterVersion::NEWEST).await;
+        let mut world = World::new().await;
         world.change(json!({"role": "owner"})).await;
         let cookie = world.occupy().await;
         let url = reqwest::Url::parse(&world.server.url(path)).unwrap();
@@ -368,7 +341,7 @@ async fn a_call_whose_body_arrives_after_the_callers_access_was_reset_is_refused
 
 #[tokio::test]
 async fn owner_without_a_password_does_not_count_for_the_last_owner_rule() {
-    let mut world = World::new(ClusterVersion::V2).await;
+    let mut world = World::new().await;
     world.occupy().await;
     world.change(json!({"role": "owner"})).await;
     let refused = Answer::of(world.server.request("DELETE", "/people/boss@vendor.example")).await;

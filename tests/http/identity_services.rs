@@ -1,11 +1,10 @@
 //! Stand-ins that answer as the documentation of each identity service says: its claims, user info and errors.
 
-use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 
 use crate::identity::{World as SignIns, error_of, login_of};
 use crate::provider::with;
-use crate::support::{Answer, Options, TestServer, text};
+use crate::support::{Answer, TestServer, text};
 use crate::users::World as Seats;
 
 /// Okta's ID tokens contain the address; whether it is verified is in the user info only.
@@ -84,42 +83,16 @@ async fn trust_email_and_other_provider_settings_are_changed_atomically() {
 }
 
 #[tokio::test]
-async fn changing_trust_email_needs_cluster_version_3_and_an_oidc_provider() {
-    for (cluster_version, kind, status) in [(ClusterVersion::V2, "oidc", 409), (ClusterVersion::V3, "google", 400)] {
-        let server = TestServer::with(Options {
-            cluster_version,
-            ..Options::default()
-        })
-        .await;
-        crate::identity::add(&server, "http://127.0.0.1:9", json!({"kind": kind})).await;
-        let change = async |trust: bool| {
-            server
-                .patch("/identity-providers/Acme", json!({"trust_email": trust}))
-                .await
-        };
-        change(true).await.expect(status);
-        change(false).await.expect(200);
-    }
-}
-
-#[tokio::test]
-async fn trust_email_is_refused_until_the_cluster_upgrade_is_finished() {
-    let options = Options {
-        cluster_version: ClusterVersion::V1,
-        ..Options::default()
+async fn changing_trust_email_needs_an_oidc_provider() {
+    let server = TestServer::start().await;
+    crate::identity::add(&server, "http://127.0.0.1:9", json!({"kind": "google"})).await;
+    let change = async |trust: bool| {
+        server
+            .patch("/identity-providers/Acme", json!({"trust_email": trust}))
+            .await
     };
-    let server = TestServer::with(options).await;
-    let provider = json!({
-        "name": "Acme", "kind": "oidc", "issuer": "https://id.example", "client_id": "usher", "trust_email": true,
-    });
-    let problem = server
-        .post("/identity-providers", provider)
-        .await
-        .problem(400, "INVALID_REQUEST");
-    assert!(
-        text(&problem["detail"]).contains("after the upgrade is finished"),
-        "{problem}"
-    );
+    change(true).await.expect(400);
+    change(false).await.expect(200);
 }
 
 #[tokio::test]

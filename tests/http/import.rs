@@ -6,10 +6,9 @@ use ledger::command::{Command, Proposal};
 use ledger::id::{LicenseId, PlanId, ProductId};
 use ledger::site::{GrantedTerms, InstallGrant, Named};
 use ledger::time::At;
-use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 
-use crate::support::{Answer, Options, TestServer, text};
+use crate::support::{Answer, TestServer, text};
 
 const KEY: &str = "abcD 0O1l/7+7=q2w";
 
@@ -31,19 +30,15 @@ pub(crate) async fn import_with(server: &TestServer, table: &str, mut options: V
     }
 }
 
-async fn start(cluster_version: ClusterVersion) -> TestServer {
-    let server = TestServer::with(Options {
-        cluster_version,
-        ..Options::default()
-    })
-    .await;
+async fn start() -> TestServer {
+    let server = TestServer::start().await;
     server.sell(json!({"seats": 2})).await;
     server
 }
 
 #[tokio::test]
 async fn imported_key_from_another_system_acquires_a_seat_and_must_match_exactly() {
-    let server = start(ClusterVersion::NEWEST).await;
+    let server = start().await;
     let report = import(&server, &format!("A,Acme,pro, {KEY} ")).await.expect(200);
     let id = text(&report["licenses"][0]["id"]);
     server
@@ -78,20 +73,8 @@ async fn imported_key_from_another_system_acquires_a_seat_and_must_match_exactly
 }
 
 #[tokio::test]
-async fn importing_license_keys_is_refused_until_the_cluster_upgrade_is_finished() {
-    let server = start(ClusterVersion::V1).await;
-    let refused = import(&server, &format!("A,Acme,pro\nB,Bee,pro,{KEY}"))
-        .await
-        .expect(400);
-    assert!(text(&refused["detail"]).contains("row 3, column Key: available after the upgrade is finished"));
-    server.get("/customers/A").await.expect(404);
-    server.acquire(KEY, "laptop-fingerprint").await.expect(400);
-    import(&server, "A,Acme,pro").await.expect(200);
-}
-
-#[tokio::test]
 async fn repeated_import_does_not_undo_key_rotations_or_revocations() {
-    let server = start(ClusterVersion::NEWEST).await;
+    let server = start().await;
     let first = import(&server, &format!("A,Acme,pro,{KEY}\nB,Bee,pro\nC,Cee,pro\n"))
         .await
         .expect(200);
@@ -123,7 +106,7 @@ async fn repeated_import_does_not_undo_key_rotations_or_revocations() {
 
 #[tokio::test]
 async fn two_imports_at_the_same_time_create_everything_once() {
-    let server = start(ClusterVersion::NEWEST).await;
+    let server = start().await;
     let rows: Vec<String> = (0..200)
         .map(|at| format!("R{at},Name,pro,,u{at}@example.com"))
         .collect();
@@ -140,7 +123,7 @@ async fn two_imports_at_the_same_time_create_everything_once() {
 
 #[tokio::test]
 async fn import_can_reuse_a_customers_former_reference_for_a_new_customer() {
-    let server = start(ClusterVersion::NEWEST).await;
+    let server = start().await;
     import(&server, "A,First").await.expect(200);
     server
         .patch("/customers/A", json!({"reference": "B"}))
@@ -152,7 +135,7 @@ async fn import_can_reuse_a_customers_former_reference_for_a_new_customer() {
 
 #[tokio::test]
 async fn seat_limits_from_a_console_export_do_not_become_license_overrides() {
-    let server = start(ClusterVersion::NEWEST).await;
+    let server = start().await;
     let table = format!(
         "Reference,Name,Plan,Seats,Own seats,Id\nA,A,pro,9,plan\nB,B,pro,9,7\nC,C,pro,9\nD,D,,9,,cus_{}",
         "0".repeat(26)
@@ -164,7 +147,7 @@ async fn seat_limits_from_a_console_export_do_not_become_license_overrides() {
 
 #[tokio::test]
 async fn import_check_has_the_same_entitlement_size_limit_as_the_ledger() {
-    let server = start(ClusterVersion::NEWEST).await;
+    let server = start().await;
     let mut entitlements = json!({"a": "x".repeat(129)});
     // Each of these 30 entitlements takes 128 bytes, which leaves 256 of the allowed 4,096.
     for at in 10..40 {
@@ -184,7 +167,7 @@ async fn import_check_has_the_same_entitlement_size_limit_as_the_ledger() {
 
 #[tokio::test]
 async fn rotated_imported_key_that_looks_like_an_usher_key_is_reported_as_unknown_not_mistyped() {
-    let server = start(ClusterVersion::NEWEST).await;
+    let server = start().await;
     for (at, key) in [
         "A48310-A4D1B2-4C8CA7-1E5D3F-9B3C21-7F8E90",
         "A4831-A4D1B-4C8CA-1E5D3-9B3C2-7F8E9-55AB0",
@@ -202,7 +185,7 @@ async fn rotated_imported_key_that_looks_like_an_usher_key_is_reported_as_unknow
 
 #[tokio::test]
 async fn imported_row_whose_status_contradicts_its_dates_creates_no_active_license() {
-    let server = start(ClusterVersion::NEWEST).await;
+    let server = start().await;
     let table = |row| format!("Reference,Customer,Plan,Status,Starts,Ends\nA,Acme,pro,{row}");
     for (row, fault) in [
         ("expired,,", "column Ends"),
@@ -232,7 +215,7 @@ async fn site() -> TestServer {
         let (code, name) = (code.into(), code.into());
         Named { new_id, code, name }
     }
-    let server = start(ClusterVersion::NEWEST).await;
+    let server = start().await;
     let cluster = server.server.node().cluster();
     let mut terms = cluster.ledger(|ledger| ledger.plans(None).next().unwrap().terms.clone());
     terms.seats = 10;

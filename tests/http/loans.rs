@@ -6,12 +6,11 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ledger::sharing::REMOVED_USERS;
 use ledger::time::Span;
-use ledger::version::ClusterVersion;
 use raft::platform::{Clock, SystemClock};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-use crate::support::{Answer, Options, TestServer, leap, text, with_clock};
+use crate::support::{Answer, TestServer, leap, text, with_clock};
 
 fn return_code(machine: u8) -> String {
     format!("return_{machine:032x}")
@@ -105,26 +104,6 @@ async fn a_refused_loan_names_the_field_and_takes_no_seat() {
     let mut named = borrow(1, 1);
     named["email"] = json!("Ann@acme.example");
     assert_eq!(server.post(&path, named).await.expect(200)["email"], "ann@acme.example");
-}
-
-#[tokio::test]
-async fn loans_and_audit_checkpoints_are_refused_until_the_cluster_upgrade_is_finished() {
-    let server = TestServer::with(Options {
-        cluster_version: ClusterVersion::V1,
-        ..Options::default()
-    })
-    .await;
-    let sold = server
-        .sell(json!({"seats": 1, "entitlements": {"usher.borrow_days": 7}}))
-        .await;
-    let before = server.rows();
-    let borrow = server
-        .post(&format!("/licenses/{}/borrow", sold.license), borrow(1, 1))
-        .await;
-    for answer in [borrow, server.post("/audit/checkpoints", json!({})).await] {
-        assert!(text(&answer.problem(409, "CONFLICT")["detail"]).contains("after the upgrade"));
-    }
-    assert_eq!(server.rows(), before);
 }
 
 #[tokio::test]

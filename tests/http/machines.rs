@@ -4,7 +4,7 @@ use ledger::row::Row;
 use serde_json::{Value, json};
 use trust::{Expectations, FingerprintHash, UnixSeconds, verify_session};
 
-use crate::support::{Answer, Options, TestServer, client, text};
+use crate::support::{Answer, TestServer, client, text};
 
 const IMAGE: &str = "fingerprint-of-an-image";
 

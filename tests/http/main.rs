@@ -10,7 +10,6 @@ mod audit_export;
 mod auth;
 mod bad_input;
 mod base_path;
-mod branding;
 mod canary;
 mod catalogue;
 mod certificate;

@@ -1,4 +1,4 @@
-"""Sealed nodes among others, rotation under load, and the way back from disasters and upgrades."""
+"""Sealed nodes among others, rotation under load, and the way back from disasters."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import shutil
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 from usher_kit import until
 
@@ -153,29 +152,3 @@ def test_join_recover_and_restore_keep_the_keys_sealed(nodes: list[Node]) -> Non
         assert not exposed(with_line(node.stored(), keys[node]), node.data)
     third.run("usher server")
     assert third.grants(license_key)
-
-
-def test_a_node_can_return_to_the_first_release_until_the_upgrade_is_finished(
-    node: Node, binary: Path, released: Path
-) -> None:
-    node.usher = released
-    node.init("--root-out", "root")
-    node.usher = binary
-    before = (node.data / "keys.json").read_bytes()
-    key = node.use_key_file()
-    node.respawn()
-    node.wait_for_problem("available after the upgrade is finished")
-    assert "upgrade is finished" in node.fails("usher seal rotate")
-    node.run(f"echo {node.stored()['chain'][0]} | usher key install -")
-    assert (node.data / "keys.json").read_bytes() == before
-
-    del node.environment["USHER_SEAL__KEY"]
-    node.kill()
-    node.start(usher=released)
-    node.set(seal__key=f"file:{node.key_file}")
-    node.kill()
-    node.start(usher=binary)
-    node.run("usher cluster upgrade finish")
-    until(lambda: "sealed" in node.stored())
-    node.kill()
-    assert not exposed(with_line(node.stored(), key), node.data)

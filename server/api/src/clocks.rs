@@ -5,7 +5,6 @@ use std::cmp::Reverse;
 use ledger::Ledger;
 use ledger::id::NodeId;
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use raft::{Cluster, ClusterStatus, Member, STEP_UNPROVEN_MAX};
 
 use crate::{Api, Timestamp};
@@ -92,7 +91,7 @@ pub fn today_is_unknown(api: &Api, ledger: &Ledger) -> Option<&'static str> {
         date, or follow the advice of `usher status`";
     let behind = At::from_ms(api.unix_ms()).since(ledger.at());
     let lags = ledger.clock_lag().is_some() || behind > STEP_UNPROVEN_MAX;
-    (lags && ledger.supports(Feature::ClockCorrections)).then_some(problem)
+    lags.then_some(problem)
 }
 
 /// Returns a hint to append when a date is rejected, if the cluster clock is far from this node's system clock.

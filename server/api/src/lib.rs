@@ -293,8 +293,8 @@ impl Api {
         }
     }
 
-    /// Rejects a request's `field` until the cluster supports `feature`, because nodes of earlier releases would drop
-    /// it.
+    /// Rejects a request's `field` until the cluster supports `feature`, because nodes of the previous release would
+    /// drop it.
     pub fn require(&self, feature: Feature, field: &str) -> Result<(), ApiError> {
         if self.cluster().ledger(|ledger| ledger.supports(feature)) {
             return Ok(());

@@ -3,7 +3,6 @@
 
 use ledger::Ledger;
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use usher_node::documents::Document;
 
 use crate::days;
@@ -35,7 +34,7 @@ pub(crate) fn of_payments(ledger: &Ledger, full: bool) -> Option<Task> {
     let is_offered = || Offer::with_retired(ledger).any(|offer| offer.kind == OfferKind::OneTime);
     let has_any = |collection| ledger.documents(collection, None).next().is_some();
     let is_needed = full || has_any(Payment::COLLECTION) || has_any(TopUpOffer::COLLECTION) || is_offered();
-    (is_needed && ledger.supports(Feature::OneTimePurchases)).then(|| Task::ComparePayments {
+    is_needed.then(|| Task::ComparePayments {
         since: (!full).then(|| At::from_ms(ledger.at().ms().saturating_sub(COMPARED.ms()))),
         after: None,
     })

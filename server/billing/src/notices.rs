@@ -5,7 +5,6 @@ use ledger::Ledger;
 use ledger::catalogue::{License, LicenseStatus};
 use ledger::id::{CustomerId, LicenseId, PlanId};
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use serde_json::json;
 use usher_api::time_zone;
 use usher_node::documents::Transaction;
@@ -57,7 +56,7 @@ pub(crate) fn key_mail(
         attempt: 0,
         notice: Notice::Key {
             key: key.map(|key| Encrypted::new(lookup, key.reveal())),
-            trial_ends_at: trial_ends_at.filter(|_| ledger.supports(Feature::PaymentNotices)),
+            trial_ends_at,
         },
     }
 }
@@ -79,7 +78,7 @@ pub(crate) fn of_change(
     // The record's revision already prevents duplicates. `attempt` only distinguishes two changes of the same kind.
     let attempt = ledger.seq().get();
     let mut notices = notices(before, now, ledger.at());
-    if is_refunded(ledger, now) {
+    if is_refunded(now) {
         notices.retain(|notice| *notice != Notice::Ended);
         if before.standing.state != State::Refunded {
             notices.insert(0, Notice::Refunded { payment: None });
@@ -138,15 +137,12 @@ fn cause(ledger: &Ledger, record: &Record, invoice: Option<&DueInvoice>, notice:
 }
 
 /// Whether the customer gets the refund mail instead of the mail that the license has ended.
-fn is_refunded(ledger: &Ledger, record: &Record) -> bool {
-    record.standing.state == State::Refunded && record.lost.is_none() && ledger.supports(Feature::PaymentNotices)
+fn is_refunded(record: &Record) -> bool {
+    record.standing.state == State::Refunded && record.lost.is_none()
 }
 
 /// Queues the mails and events for a one-time payment that has arrived or was returned.
 pub(crate) fn of_payment(ledger: &Ledger, transaction: &mut Transaction, before: Option<&Payment>, now: &Payment) {
-    if !ledger.supports(Feature::PaymentNotices) {
-        return;
-    }
     let has_arrived = |payment: &Payment| payment.is_kept() || payment.is_returned();
     let is_new = has_arrived(now) && !before.is_some_and(has_arrived);
     let is_refund = now.returned > before.map_or(0, |before| before.returned);
@@ -271,7 +267,7 @@ fn due_reminder(ledger: &Ledger, id: LicenseId) -> Option<Mail> {
     let (attempt, notice) = match sale.source() {
         LicenseSource::Trial => trial_reminder(license.expires_at?, now)?,
         LicenseSource::Subscription => {
-            let record = Record::of_license(ledger, id).filter(|record| !is_refunded(ledger, record))?;
+            let record = Record::of_license(ledger, id).filter(|record| !is_refunded(record))?;
             subscription_reminder(&record, license.expires_at, now)?
         }
         LicenseSource::OneTime => updates_reminder(ledger, license)?,

@@ -5,7 +5,6 @@ use std::ops::Not;
 use ledger::Ledger;
 use ledger::document::Collection;
 use ledger::id::{DocumentId, PlanId};
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, Transaction, id_of};
 use usher_people::sign_up::shop::OFFERS;
@@ -157,7 +156,7 @@ impl Offer {
             }
         } else if let Some(old) = old {
             transaction.delete(&old);
-            if old.value.kind == OfferKind::OneTime && ledger.supports(Feature::LaterPurchases) {
+            if old.value.kind == OfferKind::OneTime {
                 transaction.put(id, retired.map(|retired| retired.revision), &Retired(old.value));
             }
         }
@@ -172,7 +171,7 @@ impl Offer {
     pub(crate) fn record_mode(ledger: &Ledger, transaction: &mut Transaction, live: bool) {
         for mut offer in documents::all::<Self>(ledger) {
             let lacks_mode = offer.value.live.is_none() && !offer.value.prices.is_empty();
-            if lacks_mode && ledger.supports(Feature::SalesRecords) && !transaction.is_half_full() {
+            if lacks_mode && !transaction.is_half_full() {
                 offer.value.live = Some(live);
                 transaction.update(&offer);
             }

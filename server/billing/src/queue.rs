@@ -27,7 +27,7 @@ pub(crate) enum Task {
         full: bool,
         after: Option<String>,
     },
-    /// Like `Compare`, for one-time payments: all of them, or only those `since` a time. Needs cluster version 3.
+    /// Like `Compare`, for one-time payments: all of them, or only those `since` a time.
     ComparePayments { since: Option<At>, after: Option<String> },
 }
 

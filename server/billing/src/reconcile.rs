@@ -5,7 +5,6 @@
 
 use ledger::Ledger;
 use ledger::id::{LicenseId, PlanId, Seq};
-use ledger::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail;
@@ -76,9 +75,6 @@ impl Run {
         match self.terms(ledger, &mut record) {
             Ok(terms) => self.follow(ledger, lookup, &mut transaction, &mut record, terms),
             Err(state) => record.standing.state = state,
-        }
-        if !ledger.supports(Feature::SellerRules) {
-            (record.waived_until, record.concern) = (None, None);
         }
         let invoice = self.statement.as_ref().and_then(|it| it.first_due.as_ref());
         notices::of_change(ledger, &mut transaction, &before, &record, invoice);
@@ -190,10 +186,9 @@ impl Run {
             amount_due: self.statement.as_ref().map_or(0, |statement| statement.payable),
             waived_until: before.waived_until.max(waived),
             concern: None,
-            collected: match &self.statement {
-                Some(statement) if ledger.supports(Feature::SalesRecords) => statement.collected.clone(),
-                _ => before.collected.clone(),
-            },
+            collected: (self.statement.as_ref())
+                .map_or(&before.collected, |statement| &statement.collected)
+                .clone(),
             digest: Some(subscription.digest()),
             checked_at: ledger.at(),
             run: self.id,
@@ -242,8 +237,7 @@ impl Run {
         };
         let (plan, seats) = paid_for(ledger, before, &item.price.id, plan, bought);
         record.paid_until = wanted.paid_until;
-        record.first_payment_at =
-            term_end.filter(|end| wanted.paid_until <= Some(*end) && ledger.supports(Feature::SoldElsewhere));
+        record.first_payment_at = term_end.filter(|end| wanted.paid_until <= Some(*end));
         record.has_paid = wanted.paid_until.is_some() && bills.iter().any(Bill::is_revenue);
         let lost = bills.iter().filter(|bill| bill.has_lost_dispute).count();
         let seen_at = record

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use ledger::Ledger;
 use ledger::document::Collection;
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use raft::Cluster;
 use raft::platform::Entropy;
 use serde::{Deserialize, Serialize};
@@ -51,7 +50,7 @@ impl Refusal {
     fn remember(ledger: &Ledger, reason: &str) -> Option<Transaction> {
         let (last, at) = (documents::get::<Self>(ledger, ONLY), ledger.at());
         let is_too_soon = last.as_ref().is_some_and(|last| at.since(last.value.at) < STORED_EVERY);
-        (!is_too_soon && ledger.supports(Feature::BillingReports)).then(|| {
+        (!is_too_soon).then(|| {
             let (mut transaction, reason) = (Transaction::default(), reason.to_owned());
             transaction.put(ONLY, last.map(|last| last.revision), &Self { at, reason });
             transaction

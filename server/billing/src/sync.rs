@@ -7,7 +7,6 @@ use ledger::catalogue::CreateCustomer;
 use ledger::command::{Command, Proposal};
 use ledger::id::{CustomerId, LicenseId};
 use ledger::outcome::{Outcome, Rejection};
-use ledger::version::Feature;
 use raft::Cluster;
 use raft::platform::Entropy;
 use serde::de::Error;
@@ -234,13 +233,7 @@ impl Billing {
         is_guest: bool,
     ) -> Result<(), BillingError> {
         let exists = || self.cluster.ledger(|ledger| ledger.customer(id).is_some());
-        let is_due = |ledger: &Ledger| {
-            if is_guest {
-                ledger.supports(Feature::Guests)
-            } else {
-                ledger.epoch().is_some()
-            }
-        };
+        let is_due = |ledger: &Ledger| is_guest || ledger.epoch().is_some();
         if exists() || !self.cluster.ledger(is_due) {
             return Ok(());
         }

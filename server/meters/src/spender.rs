@@ -5,7 +5,6 @@ use ledger::id::{ActivationNo, LicenseId, SessionName};
 use ledger::meter::{self, Spender};
 use ledger::outcome::{Kind, Rejection};
 use ledger::seat::SessionState;
-use ledger::version::Feature;
 use trust::{PermitClaims, read_session_signed_by};
 use usher_api::Api;
 use usher_api::http::code::Code;
@@ -32,7 +31,6 @@ impl Seat {
         session: Option<&SessionSecret>,
         permit: Option<&str>,
     ) -> Result<Self, ApiError> {
-        check_upgraded(api).await?;
         match (session, permit) {
             (Some(SessionSecret(secret)), None) => {
                 let hash = secret.hash();
@@ -48,7 +46,6 @@ impl Seat {
     /// The seat of the application whose token a backend has received. Only this cluster's own tokens count, because a
     /// site can sign any license's id.
     pub(crate) async fn of_token(api: &Api, token: &str) -> Result<Self, ApiError> {
-        check_upgraded(api).await?;
         let check_end = |end| match end {
             Some(end) if point(end) <= api.cluster().ledger(Ledger::at) => Err(ApiError::new(
                 Code::TokenInvalid,
@@ -93,14 +90,6 @@ fn foreign() -> ApiError {
         Code::TokenInvalid,
         "This server did not issue the application's token or permit.",
     )
-}
-
-/// Until the upgrade is finished, no plan has a meter.
-async fn check_upgraded(api: &Api) -> Result<(), ApiError> {
-    let upgraded = api
-        .find(|ledger| ledger.supports(Feature::Meters).then_some(()))
-        .await?;
-    upgraded.ok_or_else(|| not_found(Kind::Meter))
 }
 
 pub(crate) fn refused(api: &Api, license: LicenseId, rejection: &Rejection) -> ApiError {

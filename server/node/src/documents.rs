@@ -12,7 +12,6 @@ use ledger::document::{self, AuditNote, Collection, DocumentKey, DocumentWrite, 
 use ledger::id::{DocumentId, LicenseId, RequestId, Seq};
 use ledger::outcome::{Outcome, Rejection};
 use ledger::time::Span;
-use ledger::version::Feature;
 use ledger::write::Write;
 use raft::platform::Entropy;
 use raft::{Cluster, ProposeError};
@@ -114,7 +113,7 @@ pub enum CommitError {
     /// Nothing was changed. After [`Rejection::DocumentChanged`], read again and repeat.
     #[error(transparent)]
     Rejected(#[from] Rejection),
-    /// The cluster did not answer, or cannot store documents before its upgrade is finished.
+    /// The cluster did not answer.
     #[error(transparent)]
     Unavailable(#[from] ProposeError),
 }
@@ -309,5 +308,5 @@ impl Transaction {
 /// Whether workers should run on this node, because it is the leader. Two nodes can briefly both believe that, so a
 /// worker must commit a claim on a job before it calls another service.
 pub fn works_here(cluster: &Cluster) -> bool {
-    cluster.known_leader().leader == Some(cluster.me()) && cluster.ledger(|ledger| ledger.supports(Feature::Documents))
+    cluster.known_leader().leader == Some(cluster.me())
 }

@@ -173,14 +173,13 @@ impl ApiTls {
         matches!(self.source, Source::Files(_)).then(|| crate::x509::expiry(&self.certificate()))?
     }
 
-    /// Sets the names that the certificate has in addition to the configured ones. `choose` receives the current
-    /// additional names and returns the new ones. Does nothing if the operator supplies the certificate.
-    pub fn also_for(&self, choose: impl FnOnce(&[String]) -> Vec<String>) -> Result<(), TlsError> {
+    /// Sets the names that the certificate has in addition to the configured ones. Does nothing if the operator
+    /// supplies the certificate.
+    pub fn also_for(&self, mut wanted: Vec<String>) -> Result<(), TlsError> {
         let Source::Cluster(issuer) = &self.source else {
             return Ok(());
         };
         let mut further = issuer.further.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut wanted = choose(&further);
         wanted.retain(|name| !issuer.configured.contains(name));
         wanted.sort();
         wanted.dedup();
@@ -316,12 +315,12 @@ mod tests {
         let tls = ApiTls::certified_by(&authority, cluster, &["localhost".into(), "127.0.0.1".into()]).unwrap();
         assert!(!tls.reload().unwrap());
         let first = shown(&tls);
-        tls.also_for(|_| vec!["localhost".to_owned()]).unwrap();
+        tls.also_for(vec!["localhost".to_owned()]).unwrap();
         assert_eq!(shown(&tls), first, "it already contains that name");
-        tls.also_for(|_| vec!["one.example".to_owned()]).unwrap();
+        tls.also_for(vec!["one.example".to_owned()]).unwrap();
         let second = shown(&tls);
         assert_ne!(second, first);
-        tls.also_for(|_| vec!["one.example".to_owned()]).unwrap();
+        tls.also_for(vec!["one.example".to_owned()]).unwrap();
         assert_eq!(shown(&tls), second);
     }
 }

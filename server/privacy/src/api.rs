@@ -9,7 +9,6 @@ use ledger::document::DocumentKey;
 use ledger::id::DocumentId;
 use ledger::people::Role;
 use ledger::site::AT_SITE;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::access::Vendor::{Owner, Support};
@@ -173,8 +172,6 @@ async fn erase_personal_data(
 async fn erasure(api: Api, caller: Option<Caller>, request: ErasureRequest) -> Result<Answer<ErasureReport>, ApiError> {
     let _turn = api.read_turn(None).await?;
     let subject = named(&api, request.customer.as_deref(), request.person.as_deref()).await?;
-    let field = request.person.map_or("customer", |_| "person");
-    api.require(Feature::Erasure, field)?;
     let whose = subject.whose(&api).await?;
     let mut records = Records::new(&api, &whose);
     records.read(&api, |_| false).await?;

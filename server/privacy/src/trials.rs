@@ -11,7 +11,6 @@ use ledger::erasure::Personal;
 use ledger::history::days_before;
 use ledger::id::LicenseId;
 use ledger::time::At;
-use ledger::version::Feature;
 use storage::checkpoint::Order;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
@@ -35,7 +34,7 @@ pub async fn run(api: Api) {
     loop {
         let leads = worker.leads_after(PAUSE).await;
         let before = days_before(worker.now(), KEPT_DAYS);
-        let has_work = |ledger: &Ledger| ledger.supports(Feature::Erasure) && ledger.trial_licenses().next().is_some();
+        let has_work = |ledger: &Ledger| ledger.trial_licenses().next().is_some();
         if leads && before > done && api.cluster().ledger(has_work) {
             match erase_before(&api, before, &mut next).await {
                 Ok(()) => done = before,

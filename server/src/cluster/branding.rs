@@ -4,7 +4,6 @@ use axum::extract::State;
 use ledger::Ledger;
 use ledger::catalogue::SetBranding;
 use ledger::command::Command;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -108,16 +107,9 @@ pub(crate) async fn set_branding(
     let stored = api.cluster().ledger(|ledger| documents::get::<Links>(ledger, ONLY));
     let (before, revision) = stored.map_or_default(|stored| (stored.value, Some(stored.revision)));
     let mut links = before.clone();
-    for (field, edit, link) in [
-        ("website_url", new.website_url, &mut links.website_url),
-        ("terms_url", new.terms_url, &mut links.terms_url),
-        ("privacy_url", new.privacy_url, &mut links.privacy_url),
-    ] {
-        if edit.is_set() {
-            api.require(Feature::Branding, field)?;
-        }
-        edit.store(link);
-    }
+    new.website_url.store(&mut links.website_url);
+    new.terms_url.store(&mut links.terms_url);
+    new.privacy_url.store(&mut links.privacy_url);
     let mut transaction = Transaction::default();
     if links != before {
         transaction

@@ -2,7 +2,6 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use trust::verify_endless_certificate;
 use usher_api::Api;
@@ -108,7 +107,6 @@ pub(crate) async fn install_endless_certificate(
     caller: Caller,
     request: Json<NewEndlessCertificate>,
 ) -> Result<Answer<EndlessCertificate>, ApiError> {
-    api.require(Feature::EndlessPermits, "certificate")?;
     let refused = |problem: String| ApiError::field("certificate", problem);
     let checked = api
         .signer()

@@ -29,7 +29,6 @@ pub(crate) async fn forget_former_name(
     let name = names.find(|name| name.eq_ignore_ascii_case(pasted::name(&text)));
     let name =
         name.ok_or_else(|| ApiError::new(Code::NotFound, "This is not a former name; `usher status` lists them."))?;
-    api.require(ledger::version::Feature::FormerNames, "name")?;
     let transaction = api.cluster().ledger(|ledger| former_names::forget(ledger, &name));
     caller.commit(&api, &body.bytes, transaction).await?;
     Ok(StatusCode::NO_CONTENT)

@@ -8,7 +8,6 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use ledger::document::Collection;
 use ledger::id::encode_base32;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use usher_api::Api;
@@ -122,7 +121,6 @@ pub(super) async fn set_logo(
     caller: Caller,
     request: Json<NewLogo, { 2 * BYTES_MAX }>,
 ) -> Result<Resource<Branding>, ApiError> {
-    api.require(Feature::Branding, "file")?;
     let base64 = request.value.file;
     let logo = checked(&base64).map_err(|problem| ApiError::field("file", problem))?;
     let (logo_read, file_read) = stored(&api).map(|(logo, file)| (logo.revision, file.revision)).unzip();

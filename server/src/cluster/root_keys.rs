@@ -1,7 +1,6 @@
 //! The vendor's public root keys: shows them to developers who set up an application, and rotates them to a new root.
 
 use axum::extract::State;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use trust::{KeyId, RootSet, verify_chain_undated, verify_endless_certificate};
@@ -77,7 +76,6 @@ pub(crate) async fn add_root_keys(
     caller: Caller,
     body: Json<NewRootKeys>,
 ) -> Result<Resource<RootKeys>, ApiError> {
-    api.require(Feature::RootSuccessors, "file")?;
     let invalid = |why: String| ApiError::field("file", why);
     let added = RootSet::parse(&pasted::document(&body.value.file)).map_err(|error| invalid(error.to_string()))?;
     api.cluster().barrier().await?;
@@ -128,7 +126,6 @@ pub(crate) async fn remove_root_key(
     let kid = kid.ok_or_else(|| ApiError::new(Code::NotFound, "No root key has this id."))?;
     let kept = |why: &str| ApiError::new(Code::Conflict, format!("The root key was not removed: {why}."));
     let wanted = present.clone().without(kid).ok_or_else(|| kept("it is the only one"))?;
-    api.require(Feature::RootSuccessors, "kid")?;
     let nodes = Certificates::of_all(&api).await;
     if !are_all_known(&api, &nodes) {
         return Err(kept("a node is off or sealed, so its certificate is not known"));

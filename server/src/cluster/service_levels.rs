@@ -21,7 +21,7 @@ pub(crate) struct ServiceLevelsView {
     releases: SeatCalls,
     /// The longest time that a session kept its seat without a heartbeat.
     silence_max_seconds: u64,
-    /// The names of the nodes whose calls are missing, because they do not respond or run an earlier release.
+    /// The names of the nodes whose calls are missing, because they do not respond.
     nodes_missing: Vec<String>,
 }
 

@@ -5,7 +5,7 @@
 
 mod docs;
 mod encoding;
-pub(crate) mod mixed_releases;
+mod mixed_releases;
 
 use axum::extract::Request;
 use axum::http::header::{

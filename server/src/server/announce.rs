@@ -10,7 +10,6 @@ use std::time::Duration;
 
 use ledger::command::{Command, Proposal};
 use ledger::outcome::{Outcome, Rejection};
-use ledger::version::Feature;
 use raft::Cluster;
 use raft::platform::{Entropy, Platform};
 use usher_node::documents::CommitError;
@@ -42,15 +41,10 @@ pub(super) struct Announcer {
 
 /// Makes the certificate valid for this node's host in the ledger, and for the former names.
 pub(super) fn certify_names(cluster: &Cluster, certificate: &ApiTls) -> Result<(), TlsError> {
-    let (mut names, are_stored) = cluster.ledger(|ledger| {
+    certificate.also_for(cluster.ledger(|ledger| {
         let own = ledger.node(cluster.me()).and_then(|node| host(&node.api_url));
-        let names = [Vec::from_iter(own), former_names::all(ledger)].concat();
-        (names, ledger.supports(Feature::FormerNames))
-    });
-    certificate.also_for(|present| {
-        names.extend(present.iter().filter(|_| !are_stored).cloned());
-        names
-    })
+        [Vec::from_iter(own), former_names::all(ledger)].concat()
+    }))
 }
 
 impl Announcer {
@@ -76,22 +70,6 @@ impl Announcer {
     /// Runs until the ledger has accepted or rejected the configured addresses, and has stored the node's former host
     /// name.
     pub(super) async fn run(self) {
-        let mut former = None;
-        self.announce(&mut former).await;
-        if let Some(name) = former {
-            tracing::warn!(
-                name,
-                "this former name cannot be stored until the upgrade is finished; if the node restarts before then, \
-                 add the name to api.names"
-            );
-            while !self.keep_name(&name).await {
-                tokio::time::sleep(AGAIN_AFTER).await;
-            }
-        }
-    }
-
-    /// Announces the addresses. If the node's previous host name cannot be stored yet, it is returned in `former`.
-    async fn announce(&self, former: &mut Option<String>) {
         loop {
             // Update the certificate before the barrier, because it must be valid for the clients' host name even
             // without a quorum.
@@ -112,7 +90,7 @@ impl Announcer {
                     let is_dropped =
                         |name: &String| self.configured.as_ref().is_some_and(|names| !names.contains(name));
                     if let Some(name) = host(&known.api).filter(|name| is_dropped(name) && wanted.api != known.api) {
-                        *former = (!self.keep_name(&name).await).then_some(name);
+                        self.keep_name(&name).await;
                     }
                     if self.refuses(wanted).await {
                         return;
@@ -148,15 +126,15 @@ impl Announcer {
         }
     }
 
-    /// Stores a former host name. Returns `false` if the cluster does not support that yet, so the caller must retry.
-    async fn keep_name(&self, name: &str) -> bool {
-        while self.cluster.ledger(|ledger| ledger.supports(Feature::FormerNames)) {
+    /// Stores a former host name.
+    async fn keep_name(&self, name: &str) {
+        loop {
             let Some(transaction) = self.cluster.ledger(|ledger| former_names::keep(ledger, name)) else {
                 tracing::warn!(
                     name,
                     "the list of former names is full; if applications use this one, add it to api.names"
                 );
-                return true;
+                return;
             };
             match transaction.commit(&self.cluster, &*self.entropy).await {
                 Err(CommitError::Rejected(Rejection::DocumentChanged) | CommitError::Unavailable(_)) => {
@@ -164,12 +142,11 @@ impl Announcer {
                 }
                 Err(error) => {
                     tracing::warn!(name, %error, "this former name is not stored; if applications use it, add it to api.names");
-                    return true;
+                    return;
                 }
-                Ok(()) => return true,
+                Ok(()) => return,
             }
         }
-        false
     }
 
     /// Proposes the addresses. Returns whether the cluster rejected them.

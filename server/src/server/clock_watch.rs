@@ -8,7 +8,6 @@ use ledger::Ledger;
 use ledger::command::{Command, Proposal};
 use ledger::id::NodeId;
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use raft::{Cluster, ClusterStatus};
 use tokio::time::{Instant, interval, sleep};
 use usher_api::clocks::{behind, cluster_notice, needs_confirmation};
@@ -99,10 +98,9 @@ async fn record_lag(cluster: &Cluster, status: &ClusterStatus, right_at: At) -> 
     if is_leader && status.system_time.is_none() {
         return None;
     }
-    let (is_supported, lagged) =
-        cluster.ledger(|it| (it.supports(Feature::ClockCorrections), it.clock_lag().is_some()));
+    let lagged = cluster.ledger(|it| it.clock_lag().is_some());
     let lags = is_leader && (needs_confirmation(status) || (lagged && behind(status) > CAUGHT_UP_WITHIN));
-    if is_leader && is_supported && lags != lagged {
+    if is_leader && lags != lagged {
         let since = lags.then_some(right_at);
         _ = cluster
             .propose(Proposal::by_system(Command::NoteClockLag { since }))

@@ -5,7 +5,8 @@ use std::time::Duration;
 use ledger::time::{At, Span};
 use usher_api::Api;
 use usher_node::outbox::Worker;
-use usher_notices::mail::owners::{self, Watch};
+use usher_notices::mail::can_send;
+use usher_notices::mail::owners::Watch;
 
 use crate::cluster::problems;
 
@@ -17,7 +18,7 @@ const LOOK_EVERY: Span = Span::from_secs(30);
 pub(super) async fn run((api, worker): (Api, Worker)) {
     let (mut watch, mut looked) = (Watch::default(), At::default());
     loop {
-        if !worker.leads_after(PAUSE).await || !worker.cluster.ledger(owners::can_be_mailed) {
+        if !worker.leads_after(PAUSE).await || !worker.cluster.ledger(can_send) {
             watch = Watch::default();
         } else if worker.now().since(looked) >= LOOK_EVERY || worker.now() < looked {
             looked = worker.now();

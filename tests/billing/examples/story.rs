@@ -3,7 +3,6 @@
 use ledger::catalogue::{License, LicenseStatus};
 use ledger::outcome::Rejection;
 use ledger::time::Span;
-use ledger::version::ClusterVersion;
 use usher_billing::days;
 use usher_billing::reconcile::{self, Run};
 use usher_billing::record::Record;
@@ -84,7 +83,7 @@ struct Story {
 
 impl Story {
     fn new(price: Price) -> Self {
-        let vendor = Vendor::new(ClusterVersion::NEWEST);
+        let vendor = Vendor::new();
         Self {
             account: Account::buy(price, vendor.now),
             vendor,

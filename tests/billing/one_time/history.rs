@@ -8,7 +8,6 @@ use ledger::erasure::{ERASED_CUSTOMER, Erase, Personal};
 use ledger::id::{CustomerId, LicenseId};
 use ledger::outcome::Rejection;
 use ledger::time::{At, Span};
-use ledger::version::ClusterVersion;
 use usher_bench::splitmix::Chance;
 use usher_billing::one_time::order::{Buys, Order};
 use usher_billing::one_time::payment::{Payment, PaymentState};
@@ -40,7 +39,6 @@ struct Node {
 pub(crate) struct History {
     pub(crate) watch: Watch,
     chance: Chance,
-    version: ClusterVersion,
     vendor: Vendor,
     stripe: Vec<Model>,
     nodes: Vec<Node>,
@@ -60,16 +58,10 @@ impl History {
             on_dispute: [OnDispute::Flag, OnDispute::Suspend][chance.below(2)],
             ..Policy::default()
         };
-        let version = match seed % 4 {
-            1 => ClusterVersion::V4,
-            3 => ClusterVersion::V5,
-            _ => ClusterVersion::V3,
-        };
         let mut history = Self {
             watch: Watch::new(policy),
             chance,
-            version,
-            vendor: Vendor::new(version),
+            vendor: Vendor::new(),
             stripe: Vec::new(),
             nodes: Vec::new(),
             licenses: BTreeMap::new(),
@@ -94,8 +86,8 @@ impl History {
             5..=10 => self.stripe[any].change(&mut self.chance),
             11 => self.vendor.wait(days([20, 400][self.chance.below(2)])),
             12 => self.person(any),
-            24 if self.version >= ClusterVersion::V4 => self.erase(),
-            25 if self.version >= ClusterVersion::V4 => self.merge(),
+            24 => self.erase(),
+            25 => self.merge(),
             // Events are lost, repeated and reordered, so any payment may be fetched at any time.
             13..=22 => {
                 let node = self.fetch(any);
@@ -144,7 +136,7 @@ impl History {
                 .any(|new| new.order.builds_on.as_ref() == Some(&old.id));
             if can_return && !old.is_valid(policy) && !is_continued {
                 order.replaces = Some(old.id.clone());
-            } else if can_return && old.order.plan != order.plan && self.version >= ClusterVersion::V4 && !is_upgraded {
+            } else if can_return && old.order.plan != order.plan && !is_upgraded {
                 (order.buys, order.updates_days, order.seats) = (Buys::Upgrade, None, 0);
                 (order.from_plan, order.builds_on) = (Some(old.order.plan), Some(old.id.clone()));
             } else if self.chance.below(2) == 0 {
@@ -309,7 +301,7 @@ impl History {
     fn restore(&mut self) {
         if self.decided.is_empty() {
             let (now, policy) = (self.vendor.now, self.watch.policy);
-            self.vendor = Vendor::new(self.version);
+            self.vendor = Vendor::new();
             self.vendor.wait(now.since(self.vendor.now));
             self.licenses
                 .retain(|payment, _| self.stripe[*payment].is_valid(policy));
@@ -371,7 +363,6 @@ impl History {
         let is_own = |upgrade: &Model| upgrade.order.builds_on.as_ref() == Some(&bought.id);
         let upgrades = self.stripe.iter().filter(is_added);
         let upgrades = upgrades.filter(|added| added.order.from_plan == Some(bought.order.plan));
-        let upgrades = upgrades.filter(|added| is_own(added) || self.version >= ClusterVersion::V5);
         let (valid, others): (Vec<_>, Vec<_>) = upgrades.partition(|upgrade| upgrade.is_valid(policy));
         self.watch.reach("upgrade not valid", !others.is_empty());
         if let Some(upgrade) = valid.into_iter().min_by_key(|upgrade| !is_own(upgrade)) {

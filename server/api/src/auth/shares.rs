@@ -62,7 +62,7 @@ impl Api {
     pub fn count_limited(&self, subject: Subject, limit: Limit, reason: Option<Refusal>) {
         self.metrics().limited(limit.name());
         let count = self.cluster().ledger(|ledger| Count {
-            limit: limit.readable_in(ledger),
+            limit,
             reason,
             calls: 1,
             last_at: ledger.at(),

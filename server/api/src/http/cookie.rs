@@ -49,7 +49,7 @@ impl Cookie {
         let Self { name, same_site } = self;
         let (prefix, path) = scope(api);
         // Behind a TLS proxy, the cookie is `Secure` even if its name has no prefix. The name must stay without a
-        // prefix there, so that nodes of earlier releases find the cookie.
+        // prefix there, because the manual shows it and nodes of release 0.5.0 look for it.
         let is_over_tls = !prefix.is_empty() || api.own_url().starts_with("https:");
         let secure = if is_over_tls { "; Secure" } else { "" };
         let age = max_age.secs_ceil();

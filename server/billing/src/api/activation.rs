@@ -6,7 +6,6 @@ use ledger::document::Collection;
 use ledger::id::{DocumentId, LicenseId};
 use ledger::outcome::Kind;
 use ledger::people::Role;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
@@ -192,7 +191,6 @@ pub(crate) async fn share_license_key(
     let mut transaction = Transaction::default();
     match (request.value.shared, stored) {
         (true, None) => {
-            api.require(Feature::SharedKeys, "shared")?;
             key.ok_or_else(shown_once)?;
             transaction
                 .put(id, None, &SharedKey {})

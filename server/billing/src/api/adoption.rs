@@ -138,7 +138,7 @@ pub(crate) async fn adopt_subscriptions(
     }
     let (plan, stripe) = (named(&api, &request.value.plan).await?, api.stripe(&caller)?);
     require_sellable(&api, "plan", plan)?;
-    if fetch_price(&api, &stripe, "price", price).await?.0.is_once() {
+    if fetch_price(&stripe, "price", price).await?.0.is_once() {
         return Err(ApiError::field("price", "expected a recurring price"));
     }
     let mut transaction = Transaction::default();

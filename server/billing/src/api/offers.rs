@@ -6,7 +6,6 @@ use axum::extract::State;
 use ledger::Ledger;
 use ledger::id;
 use ledger::outcome::Kind;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -405,13 +404,7 @@ pub(crate) async fn set_offer(
     let plan = named(&api, &text).await?;
     let days = api.cluster().ledger(|ledger| ledger.plan_settings(plan).updates_days);
     let (mut offer, whole_plan) = (request.value.checked(plan, days)?, request.value.whole_plan);
-    if whole_plan {
-        api.require(Feature::WholePlans, "whole_plan")?;
-    }
     let is_once = offer.kind == OfferKind::OneTime;
-    if is_once {
-        api.require(Feature::OneTimePurchases, "kind")?;
-    }
     if offer.kind != OfferKind::NotForSale {
         require_sellable(&api, "kind", plan)?;
     }
@@ -444,7 +437,6 @@ pub(crate) async fn set_offer(
         api.billing().queue(&mut transaction, Task::compare(false));
     }
     for (at, upgrade) in request.value.upgrades.iter().enumerate() {
-        api.require(Feature::LaterPurchases, "upgrades")?;
         let from = api.cluster().ledger(|ledger| {
             let from = plan_of_request(ledger, &upgrade.from_plan).ok();
             from.filter(|from| can_upgrade(ledger, *from, plan))
@@ -466,8 +458,7 @@ pub(crate) async fn set_offer(
         top_ups::replace(&api, &caller, &offer, wanted, &mut transaction).await?;
     }
     api.cluster().ledger(|ledger| {
-        let has_mode = !offer.prices.is_empty() && ledger.supports(Feature::SalesRecords);
-        offer.live = has_mode.then(|| Settings::of(ledger).live);
+        offer.live = (!offer.prices.is_empty()).then(|| Settings::of(ledger).live);
         offer.store(ledger, &mut transaction);
     });
     transaction.audit("set_offer", Some(&plan.to_string()));

@@ -3,7 +3,6 @@
 use ledger::Ledger;
 use ledger::id::{CustomerId, LicenseId};
 use ledger::outcome::Kind;
-use ledger::version::Feature;
 use usher_api::http::id::Id;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
@@ -97,7 +96,7 @@ pub(super) fn order(
         }
     }
     let quantity = order.seats / pack;
-    order.packs = ledger.supports(Feature::LaterPurchases).then_some(quantity);
+    order.packs = Some(quantity);
     Ok((order, quantity))
 }
 
@@ -124,7 +123,7 @@ fn extensible<'a>(ledger: &'a Ledger, order: &mut Order) -> Result<Extensible<'a
         return check_used(ledger, id).and(Err(conflict(detail)));
     };
     order.base_packs = owned.base_packs();
-    order.builds_on = owned.last_step().filter(|_| ledger.supports(Feature::LaterPurchases));
+    order.builds_on = owned.last_step();
     Ok(owned)
 }
 

@@ -4,7 +4,6 @@ use std::ops::RangeInclusive;
 
 use ledger::Ledger;
 use ledger::id::PlanId;
-use ledger::version::Feature;
 use usher_api::http::problem::ApiError;
 use usher_licenses::catalogue::archive::is_archived;
 use usher_notices::mail::can_send;
@@ -20,7 +19,6 @@ pub(super) fn is_for_guests(ledger: &Ledger, offer: &Offer) -> bool {
     matches!(offer.kind, OfferKind::OneTime | OfferKind::Subscription)
         && is_sellable(ledger, offer.plan)
         && !is_archived(ledger, offer.plan)
-        && ledger.supports(Feature::Guests)
         && can_send(ledger)
 }
 

@@ -4,7 +4,6 @@ use ledger::Ledger;
 use ledger::catalogue::{License, LicenseStatus};
 use ledger::id;
 use ledger::time::At;
-use ledger::version::Feature;
 use serde::Serialize;
 use usher_api::counting::LicenseKind;
 use usher_api::http::id::{Id, PlanId};
@@ -103,7 +102,7 @@ impl<'a> Extensible<'a> {
         let sale = Sale::of(ledger, id).map_or_else(|| Sale::new(id, LicenseSource::Manual), |sale| sale.value);
         let is_owned = match sale.source() {
             LicenseSource::OneTime => Payment::of_license(ledger, id)?.is_valid(),
-            LicenseSource::Manual => ledger.supports(Feature::LaterPurchases) && is_sellable(ledger, license.plan),
+            LicenseSource::Manual => is_sellable(ledger, license.plan),
             LicenseSource::Free | LicenseSource::Trial | LicenseSource::Subscription => false,
         };
         let has_ended = license.expires_at.is_some_and(|end| end <= ledger.at());
@@ -157,7 +156,7 @@ impl<'a> Extensible<'a> {
     pub(super) fn last_step(&self) -> Option<String> {
         let additions = Payment::added_to(self.ledger, &self.sale);
         let purchase = Payment::of_license(self.ledger, self.license.id);
-        let chain = Chain::of(self.ledger, purchase.as_ref(), &additions);
+        let chain = Chain::of(purchase.as_ref(), &additions);
         let upgrade = chain.counted.last().map(|upgrade| &upgrade.id);
         upgrade.or(self.sale.purchase.as_ref()).cloned()
     }

@@ -246,7 +246,7 @@ pub(crate) async fn list_payments(
     caller: Caller,
     Query(query): Query<PaymentQuery>,
 ) -> Result<Resource<Page<PaymentView>>, ApiError> {
-    // The cursor of this list is only the id, as in earlier releases.
+    // The cursor of this list is only the id.
     let position = read_cursor(query.cursor.as_deref(), |text| {
         let id: DocumentId = text.parse().ok()?;
         let last = api.cluster().ledger(|ledger| documents::get::<Payment>(ledger, id))?;

@@ -3,7 +3,6 @@
 use axum::extract::State;
 use ledger::id;
 use ledger::outcome::Kind;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -37,7 +36,7 @@ const DISCOUNTS_MAX: usize = 10;
 
 /// Fetches and validates a price. Returns the price and whether it is active. `field` is the request field to name in
 /// errors.
-pub(super) async fn fetch_price(api: &Api, stripe: &Stripe, field: &str, id: &str) -> Result<(Price, bool), ApiError> {
+pub(super) async fn fetch_price(stripe: &Stripe, field: &str, id: &str) -> Result<(Price, bool), ApiError> {
     let fetched = match stripe.price(id, None).await {
         Err(StripeError::Missing(_)) => {
             let problem = "Stripe has no such price in this mode; see `usher billing prices`";
@@ -48,9 +47,6 @@ pub(super) async fn fetch_price(api: &Api, stripe: &Stripe, field: &str, id: &st
     let price = Price::of(&fetched);
     let price = price
         .ok_or_else(|| ApiError::field(field, "expected a fixed price that is neither metered nor for packages"))?;
-    if price.tiers.is_some() || price.is_once() {
-        api.require(Feature::OneTimePurchases, field)?;
-    }
     Ok((price, fetched.active))
 }
 
@@ -62,7 +58,7 @@ pub(super) async fn checked_price(
     id: &Handle,
     is_once: bool,
 ) -> Result<Price, ApiError> {
-    let (price, is_active) = fetch_price(api, &api.stripe(caller)?, field, id).await?;
+    let (price, is_active) = fetch_price(&api.stripe(caller)?, field, id).await?;
     if !is_active {
         let problem = "this price is archived; to license its subscriptions, see `usher billing adopt`";
         return Err(ApiError::field(field, problem));
@@ -148,11 +144,7 @@ pub(crate) async fn list_prices(
     caller: Caller,
     _: NoQuery,
 ) -> Result<Resource<Page<StripePrice>>, ApiError> {
-    let sells_once = api
-        .cluster()
-        .ledger(|ledger| ledger.supports(Feature::OneTimePurchases));
     let filter = Form::of("active", true)
-        .maybe("type", (!sells_once).then_some("recurring"))
         .with("expand[]", "data.product")
         .with("expand[]", "data.tiers");
     let prices: Vec<objects::Price> = api.stripe(&caller)?.list("prices", filter).await?;
@@ -224,7 +216,7 @@ pub(crate) struct VolumeAmount {
 }
 
 impl NewPrice {
-    fn form(&self, api: &Api) -> Result<Form, ApiError> {
+    fn form(&self) -> Result<Form, ApiError> {
         if self.currency.len() != 3 || !self.currency.bytes().all(|byte| byte.is_ascii_alphabetic()) {
             return Err(ApiError::field("currency", "expected an ISO code such as usd"));
         }
@@ -243,10 +235,7 @@ impl NewPrice {
             PriceInterval::Week => Some("week"),
             PriceInterval::Month => Some("month"),
             PriceInterval::Year => Some("year"),
-            PriceInterval::Once if self.volume.is_empty() => {
-                api.require(Feature::OneTimePurchases, "interval")?;
-                None
-            }
+            PriceInterval::Once if self.volume.is_empty() => None,
             PriceInterval::Once => return Err(ApiError::field("volume", "only for recurring prices; leave it out")),
         };
         if self.top_up.is_some() && interval.is_some() {
@@ -257,7 +246,6 @@ impl NewPrice {
         if self.volume.is_empty() {
             return Ok(form.with("unit_amount", amount));
         }
-        api.require(Feature::OneTimePurchases, "volume")?;
         if self.volume.len() > DISCOUNTS_MAX {
             return Err(ApiError::field("volume", format!("expected at most {DISCOUNTS_MAX}")));
         }
@@ -294,7 +282,7 @@ pub(crate) async fn create_price(
     caller: Caller,
     request: Json<NewPrice>,
 ) -> Result<Resource<Price>, ApiError> {
-    let form = request.value.form(&api)?;
+    let form = request.value.form()?;
     let plan = named(&api, &request.value.plan).await?;
     let top_up = request.value.top_up.as_ref();
     let top_up = top_up.map(|Object(it)| it.checked(&api, plan, "top_up")).transpose()?;
@@ -308,7 +296,7 @@ pub(crate) async fn create_price(
     let (form, key) = (form.with("product", product), api.stripe_key(&caller, "price"));
     let created: Created = stripe.post("prices", form, &key).await?;
     Ok(Resource::plain(
-        fetch_price(&api, &stripe, "unit_amount", &created.id).await?.0,
+        fetch_price(&stripe, "unit_amount", &created.id).await?.0,
     ))
 }
 

@@ -3,7 +3,6 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use ledger::Ledger;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -202,29 +201,10 @@ impl BillingSettingsChange {
         Ok(())
     }
 
-    /// Sets the settings that need `Feature::SellerRules`. Nodes of cluster version 2 would drop them.
-    fn set_later_rules(&self, api: &Api, settings: &mut Settings) -> Result<(), ApiError> {
-        if self.on_refund == Some(OnRefund::Keep) {
-            api.require(Feature::SellerRules, "on_refund")?;
-        }
-        for (field, given, rule) in [
-            (
-                "managed_payments",
-                self.managed_payments,
-                &mut settings.managed_payments,
-            ),
-            ("require_terms", self.require_terms, &mut settings.require_terms),
-            ("require_address", self.require_address, &mut settings.require_address),
-        ] {
-            if given == Some(true) {
-                api.require(Feature::SellerRules, field)?;
-            }
-            *rule = given.unwrap_or(*rule);
-        }
-        Ok(())
-    }
-
     fn set_policies(self, settings: &mut Settings) -> Result<(), ApiError> {
+        settings.managed_payments = self.managed_payments.unwrap_or(settings.managed_payments);
+        settings.require_terms = self.require_terms.unwrap_or(settings.require_terms);
+        settings.require_address = self.require_address.unwrap_or(settings.require_address);
         let url = self.return_url.apply(settings.return_url.take());
         let url = url.map(|url| ApiUrl::parse(&url).map_err(|problem| ApiError::field("return_url", problem)));
         settings.return_url = url.transpose()?.map(|url| url.to_string());
@@ -267,7 +247,6 @@ pub(crate) async fn change_billing_settings(
     let (policy, has_new_key) = (settings.policy, request.value.api_key.is_some());
     let was_live = settings.live;
     request.value.set_credentials(&api, &mut settings)?;
-    request.value.set_later_rules(&api, &mut settings)?;
     request.value.set_policies(&mut settings)?;
     let mut transaction = Transaction::default();
     transaction

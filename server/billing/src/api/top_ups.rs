@@ -4,7 +4,6 @@ use ledger::Ledger;
 use ledger::catalogue::LicenseStatus;
 use ledger::id::{LicenseId, PlanId};
 use ledger::meter::AMOUNT_MAX;
-use ledger::version::Feature;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -45,7 +44,6 @@ pub(crate) struct NewTopUpContent {
 
 impl NewTopUpContent {
     pub(super) fn checked(&self, api: &Api, plan: PlanId, field: &str) -> Result<TopUpContent, ApiError> {
-        api.require(Feature::Meters, field)?;
         let (meter, Amount(amount)) = (self.meter.0.clone(), self.amount);
         let allowance = (api.cluster()).ledger(|ledger| ledger.plan_settings(plan).meters.get(&meter)?.allowance);
         if allowance.is_none() {

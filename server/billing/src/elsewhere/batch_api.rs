@@ -8,7 +8,6 @@ use ledger::command::Command;
 use ledger::id;
 use ledger::outcome::{Outcome, Rejection};
 use ledger::time::Span;
-use ledger::version::Feature;
 use raft::ProposeError;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
@@ -204,7 +203,6 @@ pub(crate) async fn create_batch(
     request: Json<NewBatch>,
 ) -> Result<Resource<BatchView>, ApiError> {
     let name = request.value.name.to_string();
-    api.require(Feature::SoldElsewhere, "name")?;
     let terms = api.cluster().ledger(|ledger| request.value.terms(ledger))?;
     if let Ok(known) = named(&api, &name) {
         if known.terms != terms {

@@ -7,7 +7,6 @@ use ledger::cluster::Shop;
 use ledger::command::Command;
 use ledger::outcome::{Outcome, Rejection};
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use raft::ProposeError;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
@@ -188,7 +187,6 @@ pub(crate) async fn state_sale(
             format!("expected 1 to {ID_CHARS_MAX} visible ASCII characters"),
         ));
     }
-    api.require(Feature::SoldElsewhere, "shop")?;
     let statement = request.value.checked(&api, format!("{shop}/{id}"))?;
     apply(&api, &caller, &statement).await?;
     let license = statement.license_id(api.lookup());

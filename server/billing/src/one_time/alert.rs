@@ -27,7 +27,7 @@ impl Payment {
             );
         }
         let purchase = Self::of_license(ledger, license);
-        let chain = Chain::of(ledger, purchase.as_ref(), &additions);
+        let chain = Chain::of(purchase.as_ref(), &additions);
         if !self.is_valid() {
             let is_undone = chain.undone.is_some_and(|undone| undone.id == self.id);
             let is_bought_again =

@@ -1,4 +1,4 @@
-//! Licenses that are paid once, and the seats, updates and top-ups that are bought later. They need cluster version 3.
+//! Licenses that are paid once, and the seats, updates and top-ups that are bought later.
 //!
 //! The metadata of Stripe's payment page holds the [`order`]. A [`payment`] is an order plus the state of its money.
 //! `owned` maps the payments of a license to its terms, and [`reconcile`] applies the difference.

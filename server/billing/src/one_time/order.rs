@@ -6,7 +6,6 @@ use std::sync::Arc;
 use ledger::Ledger;
 use ledger::id::{CustomerId, LicenseId, PlanId};
 use ledger::time::At;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::counting::units;
 use utoipa::ToSchema;
@@ -192,15 +191,5 @@ pub(crate) fn whole_packs(ledger: &Ledger, seats: u32, plan: PlanId) -> u32 {
 /// Whether a buyer has completed a page that this cluster opened for a one-time payment.
 pub(crate) fn was_placed(ledger: &Ledger, page: &CheckoutSession) -> bool {
     let is_ours = |metadata: &Metadata| metadata.contains_key(BUYS) && named(metadata, CLUSTER) == ledger.cluster_id();
-    // After a restore to an older cluster version, a page with newer metadata is ignored until the cluster is upgraded
-    // again.
-    let is_readable = |metadata: &Metadata| {
-        let is_later = metadata.contains_key(BASE_PACKS) || metadata.contains_key(FROM_PLAN);
-        (ledger.supports(Feature::LaterPurchases) || !is_later)
-            && (ledger.supports(Feature::Meters) || !metadata.contains_key(METER))
-    };
-    page.status == "complete"
-        && page.metadata.as_ref().is_some_and(is_readable)
-        && page.metadata.as_ref().is_some_and(is_ours)
-        && ledger.supports(Feature::OneTimePurchases)
+    page.status == "complete" && page.metadata.as_ref().is_some_and(is_ours)
 }

@@ -51,10 +51,10 @@ impl<'a> Origin<'a> {
         }
     }
 
-    fn chain(self, ledger: &Ledger, additions: &'a [Payment]) -> Chain<'a> {
+    fn chain(self, additions: &'a [Payment]) -> Chain<'a> {
         match self {
-            Self::Purchase(purchase) => Chain::of(ledger, Some(purchase), additions),
-            Self::Base(..) => Chain::of(ledger, None, additions),
+            Self::Purchase(purchase) => Chain::of(Some(purchase), additions),
+            Self::Base(..) => Chain::of(None, additions),
         }
     }
 }
@@ -128,7 +128,7 @@ pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], 
         Origin::Purchase(purchase) => (of_purchase(purchase), Some(purchase)),
         Origin::Base(customer, base) => (of_base(customer, base), None),
     };
-    let chain = origin.chain(ledger, additions);
+    let chain = origin.chain(additions);
     let sets_plan = |upgrade: &&Payment| !origin.replaces(upgrade, additions);
     let upgraded = chain.counted.last().copied().filter(sets_plan).map(|it| it.order.plan);
     let before = chain.undone.filter(sets_plan).and_then(|it| it.order.from_plan);
@@ -168,7 +168,7 @@ pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], 
 
 /// Returns each upgrade with the seats that it currently adds to the license. Other payments can change that number.
 pub(super) fn upgrade_seats(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment]) -> Vec<(Payment, u32)> {
-    let chain = origin.chain(ledger, additions);
+    let chain = origin.chain(additions);
     let seats = |upgrade: &Payment| {
         let left = || origin.seats_of(ledger, additions, &chain, upgrade);
         if chain.counts(upgrade) { left() } else { 0 }

@@ -8,7 +8,6 @@ use ledger::catalogue::LicenseStatus;
 use ledger::id::{LicenseId, Seq};
 use ledger::meter::ChangeMeter;
 use ledger::time::At;
-use ledger::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::{self, Mail, Notice};
@@ -111,7 +110,6 @@ impl Run {
     fn observe(&self, ledger: &Ledger, before: Option<&Payment>) -> Payment {
         let mut payment = self.fetched.clone();
         payment.run = self.id;
-        payment.intent.take_if(|_| !ledger.supports(Feature::PaymentNotices));
         if let Some(before) = before {
             payment.lost_at = payment.lost_at.map(|now| before.lost_at.unwrap_or(now));
             if before.license.is_some() {
@@ -119,9 +117,6 @@ impl Run {
             }
         }
         payment.order.customer = present_customer(ledger, payment.order.customer);
-        if !ledger.supports(Feature::LaterPurchases) {
-            (payment.order.packs, payment.order.builds_on) = (None, None);
-        }
         let first_seen = || {
             before
                 .and_then(|before| before.returned_at)
@@ -201,7 +196,7 @@ fn set_base(ledger: &Ledger, sale: &mut Sale, payment: &Payment) {
             seats: seats_of(ledger, license),
             packs,
             updates_until: ledger.dates(license.id).updates_until,
-            replaced: (is_moved && ledger.supports(Feature::SoldElsewhere)).then_some(sale.additions.len()),
+            replaced: is_moved.then_some(sale.additions.len()),
         };
         (sale.base, sale.plan, sale.seats) = (Some(base), Some(base.plan), Some(base.seats));
         (sale.end, sale.updates_until) = (Some(ENDLESS), base.updates_until);
@@ -245,7 +240,7 @@ fn report(
             notices::key_mail(ledger, lookup, sale, (terms.plan, terms.customer), None).notice
         }
         // No mail is needed here, because the payer already gets the refund mail.
-        _ if payment.state == PaymentState::Refunded && is_payers && ledger.supports(Feature::PaymentNotices) => return,
+        _ if payment.state == PaymentState::Refunded && is_payers => return,
         _ if is_purchase => Notice::Ended,
         _ if !payment.is_valid() || terms.end <= ledger.at() || is_revoked => return,
         (Buys::Seats, _) => Notice::SeatsAdded,

@@ -1,4 +1,4 @@
-//! Top-ups that are bought. They need cluster version 5.
+//! Top-ups that are bought.
 //!
 //! A top-up's reference is its payment's id. The ledger accepts a reference only once, so no repetition adds or refills
 //! anything. The payment gets its license when the top-up exists, and is not a part of the license's sale.

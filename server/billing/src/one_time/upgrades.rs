@@ -1,9 +1,6 @@
 //! Decides which upgrades of a license count. Each order names the payment that determined the license's plan when the
 //! order was placed. The upgrades therefore form a chain, regardless of the order in which usher sees them.
 
-use ledger::Ledger;
-use ledger::version::Feature;
-
 use super::order::Buys;
 use super::payment::Payment;
 
@@ -18,18 +15,17 @@ impl<'a> Chain<'a> {
     /// Builds the chain. `purchase` is the payment that bought the license. If two upgrades build on the same payment,
     /// the earlier one counts. If the license was bought again, the chain can also begin with an upgrade of an earlier
     /// purchase that starts from the same plan, and has paid for as many packs.
-    pub(crate) fn of(ledger: &Ledger, purchase: Option<&'a Payment>, additions: &'a [Payment]) -> Self {
+    pub(crate) fn of(purchase: Option<&'a Payment>, additions: &'a [Payment]) -> Self {
         let mut upgrades: Vec<_> = additions
             .iter()
             .filter(|payment| payment.order.buys == Buys::Upgrade)
             .collect();
         upgrades.sort_by_key(|payment| (payment.paid_at, &payment.id));
         let mut counted = Vec::<&Payment>::new();
-        let bought_again = purchase.filter(|_| ledger.supports(Feature::SalesRecords));
         loop {
             let last = counted.last().copied().or(purchase).map(|last| &last.id);
             let is_kept = |upgrade: &&Payment| {
-                bought_again.is_some_and(|purchase| counted.is_empty() && carries_over(upgrade, purchase, &upgrades))
+                purchase.is_some_and(|purchase| counted.is_empty() && carries_over(upgrade, purchase, &upgrades))
             };
             // Metadata that were edited at Stripe could form a cycle.
             let unused = || {

@@ -4,7 +4,6 @@ use ledger::Ledger;
 use ledger::catalogue::Product;
 use ledger::document::Collection;
 use ledger::id::{DocumentId, ProductId};
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::http::link::Link;
@@ -51,9 +50,6 @@ impl Activation {
         download_url: Edit<Link>,
         text: Edit<ActivationText>,
     ) -> Result<Transaction, ApiError> {
-        if download_url.is_set() {
-            api.require(Feature::Branding, "download_url")?;
-        }
         let stored = api
             .cluster()
             .ledger(|ledger| documents::get::<Self>(ledger, Self::id(product)));
@@ -64,7 +60,6 @@ impl Activation {
             Edit::Keep => {}
             Edit::Clear => after.text = None,
             Edit::Set(text) => {
-                api.require(Feature::Branding, "activation_text")?;
                 check(&text).map_err(|problem| ApiError::field("activation_text", problem))?;
                 after.text = Some(text.replace("\r\n", "\n"));
             }

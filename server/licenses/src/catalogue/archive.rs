@@ -3,7 +3,6 @@
 use ledger::Ledger;
 use ledger::document::Collection;
 use ledger::id::{DocumentId, PlanId};
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
@@ -38,14 +37,13 @@ pub fn require_current(ledger: &Ledger, field: &str, plan: PlanId) -> Result<(),
 }
 
 /// The transaction that applies a request. It is empty if nothing changes.
-pub(super) fn edit(api: &Api, plan: PlanId, archived: Option<bool>) -> Result<Transaction, ApiError> {
+pub(super) fn edit(api: &Api, plan: PlanId, archived: Option<bool>) -> Transaction {
     let stored = api
         .cluster()
         .ledger(|ledger| documents::get::<Archived>(ledger, id(plan)));
     let (mut transaction, subject) = (Transaction::default(), plan.to_string());
     match (archived, stored) {
         (Some(true), None) => {
-            api.require(Feature::ArchivedPlans, "archived")?;
             transaction
                 .put(id(plan), None, &Archived {})
                 .audit("archive_plan", Some(&subject));
@@ -55,5 +53,5 @@ pub(super) fn edit(api: &Api, plan: PlanId, archived: Option<bool>) -> Result<Tr
         }
         _ => {}
     }
-    Ok(transaction)
+    transaction
 }

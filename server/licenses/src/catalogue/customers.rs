@@ -320,7 +320,7 @@ pub(crate) async fn list_customers(
     caller: Caller,
     Query(mut query): Query<CustomerQuery>,
 ) -> Result<Answer<Page<Customer>>, ApiError> {
-    let ordering = Ordering::of(&api, query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
+    let ordering = Ordering::of(query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
     let matches = |ledger: &Ledger, customer: &Row| {
         let is_listed = query.reference.is_some() || merged_into(ledger, customer.id).is_none();
         caller.sees(customer.id) && query.matches(customer) && is_listed

@@ -1,9 +1,7 @@
 //! Changes to the entitlements of a plan or a license.
 
-use ledger::Ledger;
 use ledger::catalogue::{Entitlement, Entitlements, TokenLimits};
 use ledger::loan::DAYS_ENTITLEMENT;
-use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_api::http::text::EntitlementName;
 
@@ -62,9 +60,8 @@ pub(crate) fn with_borrow_days(mut entitlements: Entitlements, days: Option<u64>
 
 /// Requires confirmation for a change that makes entitlements too large for SDKs before 0.3.0. `licenses` is the number
 /// of affected licenses.
-pub(crate) fn check_confirmed(api: &Api, licenses: usize, is_confirmed: bool) -> Result<(), ApiError> {
-    // Until the cluster upgrade is finished, the ledger itself refuses such entitlements.
-    if licenses == 0 || is_confirmed || api.cluster().ledger(Ledger::token_limits) == TokenLimits::SMALL {
+pub(crate) fn check_confirmed(licenses: usize, is_confirmed: bool) -> Result<(), ApiError> {
+    if licenses == 0 || is_confirmed {
         return Ok(());
     }
     let which = if licenses == 1 {

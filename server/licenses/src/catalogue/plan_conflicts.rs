@@ -77,7 +77,7 @@ impl Given {
     }
 
     /// Returns warnings for settings in the request that have no effect on this plan, or a wider effect than the caller
-    /// may expect. They are not errors, because earlier releases accept them.
+    /// may expect. They are not errors, because release 0.5.0 accepts them.
     pub(super) fn warnings(&self, ledger: &Ledger, plan: &Plan) -> Vec<FieldError> {
         let (terms, settings) = (&plan.terms, ledger.plan_settings(plan.id));
         let is_other_trial = |other: &Plan| {

@@ -11,7 +11,6 @@ use ledger::command::Command;
 use ledger::id::{PlanId, ProductId};
 use ledger::loan::{DAYS_MAX, days_max};
 use ledger::outcome::Kind;
-use ledger::version::Feature;
 use ledger::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
@@ -232,7 +231,6 @@ pub(crate) async fn create_plan(
     let settings = fields.settings(&request.value.units(), &none);
     let settings = settings.map_err(|rejection| given.refusal(rejection))?;
     let mut terms = fields.new_terms(&settings);
-    api.require(terms.needs(), "holder")?;
     check_field(&terms.entitlements, &Entitlements::new())?;
     let days = checked_days(request.value.borrow_days, settings.activation)?;
     terms.entitlements = with_borrow_days(terms.entitlements, days);
@@ -291,7 +289,7 @@ pub(crate) async fn change_plan(
     let if_version = seen.or(request.value.if_version);
     let (given, archiving) = (
         Given::of(&request.bytes),
-        archive::edit(&api, id, request.value.archived)?,
+        archive::edit(&api, id, request.value.archived),
     );
     let (mut caller, mut tries) = (caller, 1);
     loop {
@@ -337,13 +335,12 @@ fn update_of(
         remove: &request.remove_entitlements,
     };
     let mut terms = fields.terms(plan.terms.clone());
-    api.require(terms.needs(), "holder")?;
     let days = checked_days(request.borrow_days, after.activation)?;
     terms.entitlements = with_borrow_days(edits.apply(&plan.terms.entitlements)?, days);
     let outgrowing = api
         .cluster()
         .ledger(|ledger| outgrowing(ledger, &plan, &terms.entitlements));
-    check_confirmed(api, outgrowing, request.confirm_large_entitlements)?;
+    check_confirmed(outgrowing, request.confirm_large_entitlements)?;
     let changes_terms = fields.has_terms() || terms != plan.terms;
     let update = UpdatePlan {
         id,
@@ -402,23 +399,9 @@ fn checked_changes(
     before: &PlanSettings,
     after: &PlanSettings,
 ) -> Result<Vec<PlanSetting>, ApiError> {
-    let mut changes = after.changes_from(before);
-    // Release 0.3.0 accepts this setting for floating seats and ignores it, so it is dropped instead of rejected.
-    if !api.cluster().ledger(|ledger| ledger.supports(Feature::MeasuredOnly)) {
-        changes.retain(|setting| !matches!(setting, PlanSetting::RefusesChosenFingerprints(_)));
-    }
+    let changes = after.changes_from(before);
     for setting in &changes {
-        let is_kind = matches!(setting, PlanSetting::Activation(_));
-        api.require(setting.needs(), if is_kind { "seat" } else { setting.name() })?;
-    }
-    if after.units.as_ref().is_some_and(ledger::sharing::UnitTerms::are_many) {
-        api.require(Feature::ManyUnits, "units")?;
-    }
-    if changes.len() > 1 && !api.cluster().ledger(|ledger| ledger.supports(Feature::SettingLists)) {
-        return Err(ApiError::field(
-            "seat",
-            "change the kind of seat and the units one after the other",
-        ));
+        api.require(setting.needs(), setting.name())?;
     }
     let is_endless = |settings: &PlanSettings| settings.activation.is_some_and(|terms| terms.offline_for.is_none());
     let code = api

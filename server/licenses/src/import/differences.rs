@@ -7,7 +7,6 @@ use ledger::catalogue::{
 use ledger::command::Command;
 use ledger::id::{PlanId, SecretHash};
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use ledger::write::Write;
 use usher_api::counting::{LicenseKind, UNLIMITED};
 use usher_api::http::id::Id;
@@ -272,10 +271,7 @@ impl<'a> Comparison<'a> {
     /// Compares the license's additional dates, and returns them with the applicable differences applied.
     fn dates(&mut self) -> Dates {
         let (terms, mut dates) = (&self.license.terms, self.ledger.dates(self.stored.id));
-        let obstacle = match self.ledger.site() {
-            Some(_) => Some("the grant sets the dates of a site"),
-            None => (!self.ledger.supports(Feature::LicenseDates)).then_some("the upgrade is not finished"),
-        };
+        let obstacle = self.ledger.site().map(|_| "the grant sets the dates of a site");
         if let Some(late) = terms.late.filter(|late| *late != dates.late)
             && self.differs(Field::Late, [dates.late, late].map(duration), obstacle)
         {

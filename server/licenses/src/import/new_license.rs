@@ -9,7 +9,6 @@ use ledger::command::Command;
 use ledger::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use ledger::site::POOLS_MAX;
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use ledger::write::Write;
 use usher_api::clocks::today_is_unknown;
 use usher_api::counting::LicenseKind;
@@ -21,11 +20,6 @@ use super::headings::Field;
 use super::report::ImportedLicense;
 use super::terms::DAY;
 use super::wanted::{Context, License};
-
-const AFTER_UPGRADE: &str = "available after the upgrade is finished; see `usher cluster upgrade status`";
-
-/// The longest key that nodes of version 0.2.0 accept.
-const EARLIER_KEY_CHARS_MAX: usize = 256;
 
 /// The new licenses of the rows so far.
 #[derive(Default)]
@@ -131,15 +125,7 @@ impl NewLicenses {
         PutLicense { license, settings }.into()
     }
 
-    fn check_key(&mut self, ledger: &Ledger, License { row, terms, .. }: &License<'_>, create: &CreateLicense) {
-        // Nodes of earlier releases refuse such keys, so some nodes would lock the customer out.
-        let needed = terms.key.as_ref().map(|key| match key.reveal().len() {
-            ..=EARLIER_KEY_CHARS_MAX => Feature::ImportedKeys,
-            _ => Feature::LongKeys,
-        });
-        if needed.is_some_and(|feature| !ledger.supports(feature)) {
-            row.refuse(Field::Key, AFTER_UPGRADE);
-        }
+    fn check_key(&mut self, ledger: &Ledger, License { row, .. }: &License<'_>, create: &CreateLicense) {
         let stored = ledger.license_by_key(&create.key).filter(|other| other.id != create.id);
         let above = || {
             self.keys
@@ -207,9 +193,7 @@ fn check_dates(ledger: &Ledger, license: &License<'_>, dates: Dates) {
     let Some(field) = fields.find(|field| dates != Dates::default() && license.row.get(*field).is_some()) else {
         return;
     };
-    if !ledger.supports(Feature::LicenseDates) {
-        license.row.refuse(field, AFTER_UPGRADE);
-    } else if ledger.site().is_some() {
+    if ledger.site().is_some() {
         license
             .row
             .refuse(field, "the grant sets the dates of a site; leave this out");

@@ -4,7 +4,6 @@ use std::cell::RefCell;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use ledger::version::Feature;
 use spreadsheet::{Fault, Options, Table, letters};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
@@ -57,9 +56,6 @@ pub(super) fn read(api: &Api, mut request: ImportRequest) -> Result<(ImportPrevi
     };
     other_goods::leave_out(&mut rows, &plans);
     let calendar = Calendar::of(&rows, request.dates.map(Into::into), now, api.time_zone());
-    if request.redeemable {
-        api.require(Feature::SoldElsewhere, "redeemable")?;
-    }
     let context = Context {
         api,
         plans: &plans,

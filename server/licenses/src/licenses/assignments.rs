@@ -145,7 +145,7 @@ pub(crate) async fn list_assignments(
     InPath(text): InPath<true>,
     Query(mut query): Query<AssignmentQuery>,
 ) -> Result<Answer<Page<Assignment>>, ApiError> {
-    let ordering = Ordering::of(&api, query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
+    let ordering = Ordering::of(query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
     let license = named(&api, &caller, &text).await?;
     let search = query.search.as_deref().unwrap_or_default();
     let matches = |ledger: &Ledger, row: &Row| {

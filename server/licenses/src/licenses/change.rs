@@ -7,7 +7,6 @@ use ledger::command::Command;
 use ledger::id::LicenseId;
 use ledger::outcome::{Kind, Rejection};
 use ledger::time::Span;
-use ledger::version::Feature;
 use ledger::write::Write;
 use serde::Deserialize;
 use usher_api::Api;
@@ -21,7 +20,6 @@ use usher_api::http::text::{EntitlementName, Handle};
 use usher_api::http::time::{Timestamp, end};
 use utoipa::ToSchema;
 
-use super::dates::require_dates;
 use super::unused::WITHDRAWN;
 use super::view::{License, named, shown};
 use crate::catalogue::archive::require_current;
@@ -141,11 +139,7 @@ impl LicenseChange {
             let fits = TokenLimits::SMALL.holds(&ledger.product(plan.product)?.code, &plan.code, &after);
             Some(!fits && ledger.fits_small_token(id))
         });
-        check_confirmed(
-            api,
-            usize::from(outgrows == Some(true)),
-            self.confirm_large_entitlements,
-        )?;
+        check_confirmed(usize::from(outgrows == Some(true)), self.confirm_large_entitlements)?;
         let updates_until = self.updates_until.clone().apply(before.updates_until.map(Timestamp));
         let dates = Dates {
             updates_until: updates_until.map(|Timestamp(at)| at),
@@ -164,11 +158,7 @@ impl LicenseChange {
         let mut settings = api
             .cluster()
             .ledger(|ledger| self.resale_settings(api, ledger, &license))?;
-        if !settings.is_empty() {
-            api.require(Feature::SoldElsewhere, "redeemable")?;
-        }
         if dates != before {
-            require_dates(api, dates)?;
             settings.push(LicenseSetting::Dates(dates));
         }
         if dates.late > before.late && api.cluster().ledger(|ledger| api.renews(ledger, &license)) {

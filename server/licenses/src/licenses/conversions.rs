@@ -6,7 +6,6 @@ use ledger::activation::Hardware;
 use ledger::document::Collection;
 use ledger::id::{ActivationNo, DocumentId, LicenseId};
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Transaction};
 
@@ -34,10 +33,7 @@ impl Conversion {
     /// conversion is recorded yet. `hardware` returns the computer's hashes for a given license.
     pub fn of(ledger: &Ledger, license: LicenseId, hardware: impl Fn(LicenseId) -> Hardware) -> Option<Transaction> {
         let (id, bought) = (DocumentId::from_bytes(*license.as_bytes()), ledger.license(license)?);
-        if ledger.at().since(bought.created_at) > WITHIN
-            || ledger.is_trial(license)
-            || !ledger.supports(Feature::TrialConversions)
-        {
+        if ledger.at().since(bought.created_at) > WITHIN || ledger.is_trial(license) {
             return None;
         }
         let product = |id| Some(ledger.plan(ledger.license(id)?.plan)?.product);
@@ -51,7 +47,6 @@ impl Conversion {
         let (trial, computer) = trials
             .take_while(|_| !documents::exists::<Self>(ledger, id))
             .find_map(tried)?;
-        let computer = ledger.supports(Feature::SalesRecords).then_some(computer);
         let (mut transaction, at) = (Transaction::default(), ledger.at());
         transaction.put(
             id,
@@ -60,7 +55,7 @@ impl Conversion {
                 trial,
                 license,
                 at,
-                computer,
+                computer: Some(computer),
             },
         );
         Some(transaction)

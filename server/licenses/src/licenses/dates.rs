@@ -6,7 +6,6 @@ use ledger::catalogue::{CreateLicense, Dates, License, PutLicense, Term};
 use ledger::command::Command;
 use ledger::id::PlanId;
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use ledger::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::clocks::today_is_unknown;
@@ -84,8 +83,7 @@ pub struct NewDates {
 }
 
 impl NewDates {
-    /// Returns the command that creates a license with these dates. If no date is set, it is a command that every
-    /// cluster version knows.
+    /// Returns the command that creates a license with these dates.
     pub fn command(self, api: &Api, mut create: CreateLicense) -> Result<Command, ApiError> {
         let mut dates = Dates {
             updates_until: self.updates_until,
@@ -120,21 +118,8 @@ impl NewDates {
         if dates == Dates::default() {
             return Ok(Command::CreateLicense(create));
         }
-        require_dates(api, dates)?;
         Ok(PutLicense::with_dates(Write::Create(create), dates).into())
     }
-}
-
-/// Rejects these dates if the cluster version does not support them yet.
-pub(super) fn require_dates(api: &Api, dates: Dates) -> Result<(), ApiError> {
-    let field = match dates {
-        Dates { term: Some(_), .. } => "term_from",
-        Dates {
-            updates_until: Some(_), ..
-        } => "updates_until",
-        _ => "late_seconds",
-    };
-    api.require(Feature::LicenseDates, field)
 }
 
 /// Returns the real length in days of an update period that starts at `from`. A period of whole years ends on the same

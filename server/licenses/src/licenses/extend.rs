@@ -5,7 +5,6 @@ use ledger::Ledger;
 use ledger::command::Command;
 use ledger::id::LicenseId;
 use ledger::outcome::Kind;
-use ledger::version::Feature;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -55,10 +54,7 @@ pub(crate) async fn extend_license(
             "expires_at",
             "missing; give a date, null for no end, or `by`",
         )),
-        (Edit::Keep, Some(by)) => {
-            api.require(Feature::Renewals, "by")?;
-            Ok((api.cluster().ledger(|ledger| renewal(&api, ledger, license, by))?, true))
-        }
+        (Edit::Keep, Some(by)) => Ok((api.cluster().ledger(|ledger| renewal(&api, ledger, license, by))?, true)),
         (_, Some(_)) => Err(ApiError::field("by", "give this or `expires_at`, not both")),
         (end, None) => {
             let expires_at = end.clone().apply(None).map(|end| end.at(&api.time_zone()));

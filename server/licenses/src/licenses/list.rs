@@ -348,7 +348,7 @@ pub(crate) async fn list_licenses(
     headers: HeaderMap,
     Query(mut query): Query<LicenseQuery>,
 ) -> Result<Answer<Page<License>>, ApiError> {
-    let ordering = Ordering::of(&api, query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
+    let ordering = Ordering::of(query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
     let keys = WantedKeys::read(&api, &headers, &query)?;
     let filter = api.cluster().ledger(|ledger| Filter::new(&api, ledger, &query, &keys));
     let matches =

@@ -5,7 +5,6 @@ use ledger::Ledger;
 use ledger::command::Command;
 use ledger::id::LicenseId;
 use ledger::outcome::Kind;
-use ledger::version::Feature;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -43,7 +42,6 @@ pub(crate) async fn move_license(
     request: Json<LicenseMove>,
 ) -> Result<Resource<License>, ApiError> {
     let id = named(&api, &caller, &text).await?;
-    api.require(Feature::LicenseMoves, "customer")?;
     let read = |ledger: &Ledger| Ok((command(&api, ledger, id, &request.value.customer)?, true));
     apply_to_current(&api, caller, &request.bytes, id, || api.cluster().ledger(read)).await
 }

@@ -46,7 +46,7 @@ pub(crate) struct KeyRotation {
 }
 
 impl KeyRotation {
-    /// Returns what happens to the old key. `None` for a plain rotation, which every cluster version supports.
+    /// Returns what happens to the old key. `None` for a plain rotation.
     fn old_key(&self, api: &Api) -> Result<Option<OldKey>, ApiError> {
         let old = match (self.old_key_until, self.end_sessions) {
             (None, false) => return Ok(None),

@@ -4,7 +4,6 @@ use axum::extract::State;
 use jiff::tz::TimeZone;
 use ledger::Ledger;
 use ledger::id::Seq;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -69,7 +68,6 @@ pub(crate) async fn set_time_zone(
         name: name(&zone.ok_or_else(|| ApiError::field("time_zone", unknown))?),
         version: version + 1,
     };
-    api.require(Feature::TimeZone, "time_zone")?;
     let mut transaction = Transaction::default();
     transaction
         .put(ONLY, expected(seen, version, revision), &new)

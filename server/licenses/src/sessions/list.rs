@@ -287,7 +287,7 @@ pub(crate) async fn list_sessions(
     Query(mut query): Query<SessionQuery>,
 ) -> Result<Answer<Page<Session>>, ApiError> {
     let (sort, order) = (query.sort.map(|sort| sort as u8), query.order.unwrap_or_default());
-    let ordering = Ordering::of(&api, sort, order, &mut query.cursor)?;
+    let ordering = Ordering::of(sort, order, &mut query.cursor)?;
     let filter = SessionFilter::new(
         &caller,
         query.license,

@@ -5,7 +5,6 @@ use axum::Json as Answer;
 use axum::extract::State;
 use ledger::Ledger;
 use ledger::sharing::{REMOVED_USERS, Rules, Subject};
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -63,7 +62,6 @@ pub(super) async fn translate_options(
     request: Json<OptionsFile, BODY_BYTES_MAX>,
 ) -> Result<Answer<TranslatedRules>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    api.require(Feature::RuleSettings, "file")?;
     let chosen = request.value.seats_feature.as_deref();
     let chosen = chosen.map(|name| if name.is_empty() { Ok("".into()) } else { value(name) });
     let chosen = chosen

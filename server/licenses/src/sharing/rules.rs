@@ -8,7 +8,6 @@ use ledger::command::Command;
 use ledger::id::LicenseId;
 use ledger::sharing::{PutRules, RuleChanges, Rules};
 use ledger::time::Span;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -170,43 +169,21 @@ pub(super) async fn set_rules(
     let license = named(&api, &caller, &text).await?;
     let (new, before) = (&request.value, switches(&api, license));
     let (combine, shows_names) = (new.combine.unwrap_or(before.0), new.show_names.unwrap_or(before.1));
-    for (field, is_on) in [("combine", combine), ("show_names", shows_names)] {
-        if is_on {
-            api.require(Feature::RuleSettings, field)?;
-        }
-    }
     let (if_version, rules) = (seen.or(new.if_version), Arc::new(new.read(&api, license, combine)?));
     let (current, version) = stored(&api, license);
-    let removes = |rules: &ledger::sharing::Rules| {
-        rules
-            .groups
-            .iter()
-            .any(|it| &*it.name == ledger::sharing::REMOVED_USERS)
-    };
-    if removes(&rules) && !removes(&current) {
-        api.require(Feature::RuleSettings, "groups")?;
-    }
     // Unchanged rules are not proposed. Scripts save the same rules repeatedly, and the log would keep each copy.
     let is_same = current == rules && before == (combine, shows_names);
     if version > 0 && is_same && if_version.is_none_or(|seen| seen == version) {
         return Ok(shown(&api, license));
     }
-    let command = if api.cluster().ledger(|ledger| ledger.supports(Feature::RuleSettings)) {
-        Command::PutRules(Box::new(PutRules {
-            license,
-            if_version,
-            changes: RuleChanges::between(&current, &rules),
-            rules,
-            combine,
-            shows_names,
-        }))
-    } else {
-        Command::SetRules {
-            license,
-            if_version,
-            rules,
-        }
-    };
+    let command = Command::PutRules(Box::new(PutRules {
+        license,
+        if_version,
+        changes: RuleChanges::between(&current, &rules),
+        rules,
+        combine,
+        shows_names,
+    }));
     caller.change(&api, &request.bytes, command).await?;
     Ok(shown(&api, license))
 }

@@ -9,7 +9,6 @@ use ledger::command::Command;
 use ledger::id::{AdditionNo, LicenseId};
 use ledger::outcome::Kind;
 use ledger::sharing::{ChangeUnits, Counter, Level, UnitChange, UnitTerms};
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -199,7 +198,6 @@ impl OwnUnits {
                 "give either this, or `units` and `remove_units`",
             ));
         }
-        api.require(Feature::OwnUnits, "units")?;
         let removed = self.remove_units.iter().map(|name| (name.stored(), None));
         let defined = self
             .units

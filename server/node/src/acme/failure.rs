@@ -106,7 +106,7 @@ impl Cause {
             ),
             Self::NotOrdered => (
                 "the leader does not order it",
-                "Give every node the same [acme] settings, and finish an upgrade with `usher cluster upgrade finish`.",
+                "Give every node the same [acme] settings.",
             ),
             Self::Clock => ("the leader's clock is far ahead", "Correct that clock."),
             Self::Refused => (

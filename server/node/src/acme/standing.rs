@@ -1,7 +1,6 @@
 //! The state of each public name, for the API and the metrics.
 
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 
 use super::PublicCertificates;
 use super::failure::Cause;
@@ -60,9 +59,7 @@ impl PublicCertificates {
                 .any(|it| it.value.order.is_some())
         };
         let late = now.since(order_at.max(self.0.started_at));
-        let is_ignored = late > ENDS_WITHIN
-            || (late > BEGINS_WITHIN && !is_busy())
-            || !cluster.ledger(|ledger| ledger.supports(Feature::PublicCertificates) || ledger.cluster_id().is_none());
+        let is_ignored = late > ENDS_WITHIN || (late > BEGINS_WITHIN && !is_busy());
         // Hide the failure of a renewal that is not due. A wrong clock may have started it.
         let is_wanted = record.wanted_at(directory, self.0.started_at) <= now;
         let failure = record.failure_at(directory).filter(|_| is_wanted);

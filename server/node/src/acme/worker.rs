@@ -3,7 +3,6 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use ledger::version::Feature;
 use tokio::time::sleep;
 
 use super::PublicCertificates;
@@ -20,9 +19,7 @@ const PAUSE_AFTER_ERROR: Duration = Duration::from_secs(10);
 /// Runs until the server stops.
 pub async fn run((worker, public): (Worker, PublicCertificates)) {
     loop {
-        let is_supported = || worker.cluster.ledger(|it| it.supports(Feature::PublicCertificates));
         if worker.leads_after(LOOK_EVERY).await
-            && is_supported()
             && let Err(error) = round(&worker, &public).await
         {
             tracing::warn!(%error, "could not store the state of a public certificate");

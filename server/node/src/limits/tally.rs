@@ -13,7 +13,6 @@ use ledger::document::Collection;
 use ledger::history::Refusal;
 use ledger::id::{CustomerId, DocumentId, LicenseId};
 use ledger::time::{At, Hour};
-use ledger::version::Feature;
 use raft::{Cluster, ProposeError};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -69,15 +68,6 @@ impl Limit {
             Self::Reads => "reads",
             Self::Memory => "memory",
             Self::Checks => "checks",
-        }
-    }
-
-    /// Maps limits that earlier releases do not know to `Sessions`, until the upgrade is finished.
-    #[must_use]
-    pub fn readable_in(self, ledger: &Ledger) -> Self {
-        match self {
-            Self::Memory | Self::Checks if !ledger.supports(Feature::EndsInSteps) => Self::Sessions,
-            known => known,
         }
     }
 }
@@ -257,9 +247,6 @@ impl Tally {
     async fn store(&self, worker: &Worker) -> Result<(), CommitError> {
         let kept = worker.cluster.ledger(days_kept);
         self.unstored().retain(|(day, _), _| *day >= kept.start);
-        if !worker.cluster.ledger(|ledger| ledger.supports(Feature::StoredRefusals)) {
-            return Ok(());
-        }
         while self.store_some(worker).await? {}
         if documents::works_here(&worker.cluster) {
             delete_before(worker, kept.start).await?;

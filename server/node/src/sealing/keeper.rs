@@ -17,8 +17,6 @@ use super::sealer::{Passphrase, Sealer};
 use crate::config::{ApiUrl, Config};
 use crate::keys::{KeyFile, Keys, TOKEN_FILE};
 
-use ledger::version::Feature;
-
 /// How often the seal key is checked for changes, or retried after a failure.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
@@ -197,13 +195,7 @@ impl Keeper {
     }
 
     async fn reseal(&self, sealer: &Sealer) -> Result<()> {
-        let ((keys, cluster), seal_key) = (self.running()?, self.wanted());
-        // Wait until the upgrade is finished. Until then the node must be able to roll back to the first release, which
-        // cannot read a sealed file.
-        ensure!(
-            self.recorded() != SealKey::Off || cluster.ledger(|ledger| ledger.supports(Feature::Sealing)),
-            "sealing is available after the upgrade is finished"
-        );
+        let ((keys, _), seal_key) = (self.running()?, self.wanted());
         let (key, data) = (sealer.new_key(&seal_key).await?, self.data.clone());
         let token = data.join(TOKEN_FILE);
         if key.is_some() && token.exists() {
@@ -219,8 +211,8 @@ impl Keeper {
     /// unchanged.
     pub async fn maintain(&self, keys: &Keys, cluster: &Cluster) -> Infallible {
         self.running.send_replace(Some((keys.clone(), cluster.clone())));
-        // Wait briefly for the log to be applied, because it may change the cluster version or the node's URL. Without
-        // a majority, continue with the stored values.
+        // Wait briefly for the log to be applied, because it may change the node's URL. Without a majority,
+        // continue with the stored values.
         cluster.is_recovered(LOOK_EVERY).await;
         while self.is_used() {
             let result = self.record_outcome(self.follow(cluster).await);

@@ -6,7 +6,6 @@ use ledger::Ledger;
 use ledger::catalogue::{License, LicenseStatus};
 use ledger::id::LicenseId;
 use ledger::time::{At, Hour, Span};
-use ledger::version::Feature;
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::outbox::Worker;
 
@@ -30,8 +29,7 @@ const LICENSES_PER_LOCK: usize = 1_000;
 pub async fn run((worker, is_manual): (Worker, IsManual)) {
     let wanted = |ledger: &Ledger| {
         let template = Template::of(ledger, Kind::Ending);
-        let is_on = !template.disabled && ledger.supports(Feature::LicenseMails);
-        (is_on && accepts_bulk(ledger)).then(|| (Hour::of(ledger.at()), template.version))
+        (!template.disabled && accepts_bulk(ledger)).then(|| (Hour::of(ledger.at()), template.version))
     };
     let (mut done, mut after) = (None, None);
     loop {

@@ -5,7 +5,6 @@ use ledger::Ledger;
 use ledger::document::Collection;
 use ledger::id::{DocumentId, Seq};
 use ledger::time::At;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::http::time::Timestamp;
 use usher_node::documents::{self, Document, ONLY, Stored, Transaction};
@@ -46,7 +45,7 @@ impl Health {
 
     /// Whether the current settings have not been tested yet.
     pub(crate) fn is_untested(ledger: &Ledger) -> bool {
-        ledger.supports(Feature::MailHealth) && Settings::active(ledger).is_some() && Self::current(ledger).is_none()
+        Settings::active(ledger).is_some() && Self::current(ledger).is_none()
     }
 
     pub(crate) fn fault(ledger: &Ledger) -> Option<Fault> {

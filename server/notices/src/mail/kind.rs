@@ -3,8 +3,6 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use ledger::version::Feature;
-
 /// The kind of a mail.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
@@ -131,24 +129,6 @@ impl Kind {
             self,
             Self::Key | Self::SeatsAdded | Self::UpdatesRenewed | Self::Upgraded
         )
-    }
-
-    /// Returns the cluster feature that this kind needs, if the kind was added later than the outbox.
-    pub(crate) const fn needs(self) -> Option<Feature> {
-        match self {
-            Self::Ending => Some(Feature::LicenseMails),
-            Self::SeatAssigned => Some(Feature::AssignmentNotices),
-            Self::Upgraded => Some(Feature::LaterPurchases),
-            Self::Refunded => Some(Feature::PaymentNotices),
-            Self::Problem | Self::ProblemGone => Some(Feature::OwnerMails),
-            Self::SignIn => Some(Feature::SignInLinks),
-            Self::Redeem => Some(Feature::SoldElsewhere),
-            Self::MeterLow | Self::MeterUsedUp => Some(Feature::Meters),
-            Self::PurchaseFailed | Self::SeatsAdded | Self::UpdatesEnding | Self::UpdatesRenewed => {
-                Some(Feature::OneTimePurchases)
-            }
-            _ => None,
-        }
     }
 
     /// Whether the mail's link contains a secret.

@@ -29,7 +29,6 @@ const RECORDS_AT_ONCE: usize = 1_000;
 
 /// Runs as long as the server.
 pub async fn run(worker: Worker) {
-    // No plan has a meter below cluster version 5, so no older node gets these kinds of mail.
     let has_meters = |ledger: &Ledger| {
         ledger
             .plans(None)

@@ -6,7 +6,6 @@ use ledger::Ledger;
 use ledger::id::{CustomerId, LicenseId};
 use ledger::people::{Person, Role};
 use ledger::time::At;
-use ledger::version::Feature;
 use usher_node::documents::Transaction;
 use usher_node::encrypted::Encrypted;
 
@@ -108,7 +107,6 @@ pub fn queue_with_cause(ledger: &Ledger, transaction: &mut Transaction, mail: Ma
     if ends_unused || ledger.is_redeemable(mail.license) {
         return false;
     }
-    let cause = cause.filter(|_| ledger.supports(Feature::OwnerMails));
     let (mut amount, mut topic) = (None, String::new());
     let (kind, date, secret) = match mail.notice {
         Notice::Key { key, trial_ends_at } => (Kind::Key, trial_ends_at, key),
@@ -159,16 +157,13 @@ pub fn queue_with_cause(ledger: &Ledger, transaction: &mut Transaction, mail: Ma
     queue_with_copies(ledger, transaction, &message, &mail.object, mail.attempt)
 }
 
-/// Queues the mail that a purchase has failed and gives no license, once for each `purchase`. Needs cluster version 3.
+/// Queues the mail that a purchase has failed and gives no license, once for each `purchase`.
 pub fn queue_failed_purchase(ledger: &Ledger, transaction: &mut Transaction, customer: CustomerId, purchase: &str) {
-    let kind = Kind::PurchaseFailed;
-    if kind.needs().is_none_or(|feature| ledger.supports(feature)) {
-        let message = Message {
-            customer: Some(customer),
-            ..Message::new(kind, recipient(ledger, customer), "/buy", ledger.at())
-        };
-        queue_with_copies(ledger, transaction, &message, purchase, 0);
-    }
+    let message = Message {
+        customer: Some(customer),
+        ..Message::new(Kind::PurchaseFailed, recipient(ledger, customer), "/buy", ledger.at())
+    };
+    queue_with_copies(ledger, transaction, &message, purchase, 0);
 }
 
 /// Queues a mail. If it may need an action, the customer's admins get a copy, because the contact address may belong

@@ -8,13 +8,11 @@ use ledger::Ledger;
 use ledger::document::Collection;
 use ledger::people::Role;
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, ONLY, Transaction};
 
 use super::kind::Kind;
 use super::message::Message;
-use super::settings::can_send;
 
 /// How long a problem must last, or be gone, before a mail is sent. A node's restart takes less time, and so causes no
 /// mail.
@@ -114,10 +112,6 @@ struct Known {
 
 impl Document for Reported {
     const COLLECTION: Collection = Collection::named("owner_mails");
-}
-
-pub fn can_be_mailed(ledger: &Ledger) -> bool {
-    ledger.supports(Feature::OwnerMails) && can_send(ledger)
 }
 
 /// The changes that this leader has seen but not mailed yet, with the time when it first saw each. A change is a

@@ -155,10 +155,6 @@ pub(super) fn queue_for<'a>(
     event: &Event,
     at: At,
 ) -> bool {
-    // An older node could not read the delivery.
-    if !ledger.supports(event.kind.needs()) {
-        return false;
-    }
     let mut is_queued = false;
     for endpoint in endpoints.filter(|endpoint| endpoint.value.wants(event.kind)) {
         let mut delivery = Delivery::new(endpoint.id, event, at);

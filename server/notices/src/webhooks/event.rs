@@ -1,7 +1,6 @@
 //! Events.
 
 use ledger::id::encode_base32;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use usher_node::documents;
@@ -86,19 +85,6 @@ pub enum EventType {
     /// A meter's period with use has ended.
     #[serde(rename = "meter.period_closed")]
     MeterPeriodClosed,
-}
-
-impl EventType {
-    /// Returns the cluster feature that a leader needs to read an endpoint with this event type.
-    pub const fn needs(self) -> Feature {
-        match self {
-            Self::ActivationCreated | Self::ActivationEnded | Self::LicenseUnitLimitReached => Feature::SeatEvents,
-            Self::SeatAssigned | Self::SeatUnassigned => Feature::AssignmentNotices,
-            Self::PaymentSucceeded | Self::PaymentRefunded => Feature::PaymentNotices,
-            Self::MeterLow | Self::MeterPeriodClosed => Feature::Meters,
-            _ => Feature::Documents,
-        }
-    }
 }
 
 /// An event for the vendor's systems.

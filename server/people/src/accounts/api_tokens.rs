@@ -8,7 +8,6 @@ use ledger::command::Command;
 use ledger::id::{ApiTokenId, CustomerId};
 use ledger::outcome::Kind;
 use ledger::people::Role;
-use ledger::version::Feature;
 use pasted::name;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -260,12 +259,6 @@ pub(crate) async fn create_token(
         }
         None => None,
     };
-    if new.scope == Scope::Meters {
-        api.require(Feature::Meters, "scope")?;
-    }
-    if new.scope == Scope::Sales {
-        api.require(Feature::SoldElsewhere, "scope")?;
-    }
     let command = Command::IssueApiToken {
         id,
         name: new.name.into(),

@@ -3,7 +3,6 @@
 use axum::extract::State;
 use ledger::Ledger;
 use ledger::id::LicenseId;
-use ledger::version::Feature;
 use serde::Deserialize;
 use usher_api::auth::caller::Caller;
 use usher_api::counting::LicenseKind;
@@ -48,9 +47,6 @@ pub(crate) async fn assign_seat(
 ) -> Result<Resource<Assignment>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let NewAssignment { email, mail } = &request.value;
-    if *mail {
-        api.require(Feature::AssignmentNotices, "mail")?;
-    }
     let assignment = assign(&api, &caller, &request.bytes, license, email).await?;
     if *mail {
         queue_mail(&api, &caller, license, email).await;

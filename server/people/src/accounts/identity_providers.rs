@@ -12,7 +12,6 @@ use ledger::outcome::Kind;
 use ledger::people::{
     CreateIdentityProvider, IdentityProvider as Row, ProviderKind, ProviderTerms, SetProvider, UpdateIdentityProvider,
 };
-use ledger::version::Feature;
 use ledger::write::Write;
 use pasted::name;
 use serde::{Deserialize, Serialize};
@@ -176,9 +175,9 @@ pub(crate) struct NewIdentityProvider {
     #[serde(default)]
     trust_email: bool,
     /// The id or reference of the only customer on whose licenses the provider's tokens are accepted. Such a provider
-    /// has no `client_id`, and nobody can sign in with it. The customer cannot be changed. Needs cluster version 3.
+    /// has no `client_id`, and nobody can sign in with it. The customer cannot be changed.
     customer: Option<Handle>,
-    /// The token claim that lists the user's groups, for the rules of licenses. Needs cluster version 3.
+    /// The token claim that lists the user's groups, for the rules of licenses.
     groups_claim: Option<Name>,
 }
 
@@ -218,12 +217,11 @@ pub(crate) struct IdentityProviderChange {
     #[serde(default)]
     #[schema(value_type = Option<KeySetText>)]
     keys: Edit<KeySetText>,
-    /// Whether the addresses of all accounts count as verified. Only for `oidc`. Linked accounts stay linked. A change needs
-    /// cluster version 3.
+    /// Whether the addresses of all accounts count as verified. Only for `oidc`. Linked accounts stay linked.
     #[serde(default, deserialize_with = "given")]
     #[schema(value_type = bool, required = false)]
     trust_email: Option<bool>,
-    /// The token claim that lists the user's groups. `null` removes it. Needs cluster version 3.
+    /// The token claim that lists the user's groups. `null` removes it.
     #[serde(default)]
     #[schema(value_type = Option<Name>)]
     groups_claim: Edit<Name>,
@@ -338,13 +336,10 @@ fn issuer(kind: IdentityProviderKind, given: Option<IssuerUrl>) -> Result<Arc<st
 }
 
 /// The protocol of a new provider.
-fn protocol(api: &Api, new: &NewIdentityProvider) -> Result<ProviderKind, ApiError> {
+fn protocol(new: &NewIdentityProvider) -> Result<ProviderKind, ApiError> {
     match (new.trust_email, new.kind) {
         (false, kind) => Ok(kind.into()),
-        (true, IdentityProviderKind::Oidc) => {
-            api.require(Feature::TrustedEmail, "trust_email")?;
-            Ok(ProviderKind::OidcWithTrustedEmail)
-        }
+        (true, IdentityProviderKind::Oidc) => Ok(ProviderKind::OidcWithTrustedEmail),
         (true, _) => Err(ApiError::field("trust_email", "only for the kind `oidc`")),
     }
 }
@@ -396,7 +391,7 @@ pub(crate) async fn create_identity_provider(
 ) -> Result<Resource<IdentityProvider>, ApiError> {
     let id = ProviderId::from_bytes(caller.derive(&api, "id"));
     let new = request.value;
-    let kind = protocol(&api, &new)?;
+    let kind = protocol(&new)?;
     let create = CreateIdentityProvider {
         id,
         name: new.name.into(),
@@ -415,12 +410,6 @@ pub(crate) async fn create_identity_provider(
     let command = if new.customer.is_none() && new.groups_claim.is_none() {
         Command::CreateIdentityProvider(create)
     } else {
-        let field = if new.customer.is_some() {
-            "customer"
-        } else {
-            "groups_claim"
-        };
-        api.require(Feature::ProviderSettings, field)?;
         api.cluster().barrier().await?;
         Command::SetProvider(Box::new(SetProvider {
             provider: Write::Create(create),
@@ -484,15 +473,12 @@ pub(crate) async fn change_identity_provider(
         .ledger(|ledger| ledger.groups_claim(provider.id).map(Arc::from));
     let groups_claim = edited(&mut change.groups_claim, claim.clone());
     let command = match change.trust_email.filter(|wanted| *wanted != is_trusted) {
-        trust_email if groups_claim != claim => {
-            api.require(Feature::ProviderSettings, "groups_claim")?;
-            Command::SetProvider(Box::new(SetProvider {
-                provider: Write::Update(update),
-                trust_email,
-                customer: None,
-                groups_claim,
-            }))
-        }
+        trust_email if groups_claim != claim => Command::SetProvider(Box::new(SetProvider {
+            provider: Write::Update(update),
+            trust_email,
+            customer: None,
+            groups_claim,
+        })),
         Some(trust_email) => Command::UpdateProviderTrust { update, trust_email },
         None => Command::UpdateIdentityProvider(update),
     };

@@ -144,7 +144,7 @@ pub(crate) async fn list_people(
     caller: Caller,
     Query(mut query): Query<PersonQuery>,
 ) -> Result<Answer<Page<Person>>, ApiError> {
-    let ordering = Ordering::of(&api, query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
+    let ordering = Ordering::of(query.sort.map(|sort| sort as u8), query.order, &mut query.cursor)?;
     let matches = |ledger: &Ledger, person: &Row| caller.sees_person(person) && query.matches(ledger, person);
     let show = |ledger: &Ledger, person: &Row| Some(Person::of(ledger, person));
     let sort = (query.sort.map(PersonColumn::Sort), query.order);

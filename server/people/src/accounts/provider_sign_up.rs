@@ -11,9 +11,7 @@ use ledger::command::Proposal;
 use ledger::id::{CustomerId, PersonId, SubjectHash};
 use ledger::outcome::Outcome;
 use ledger::people::{IdentityProvider, Person};
-use raft::ProposeError;
 use usher_api::Api;
-use usher_node::documents::CommitError;
 
 use super::sign_in_error::Failed;
 use crate::sign_up::provider_limit::SignUps;
@@ -84,9 +82,5 @@ pub(super) async fn mark_as_registered(api: &Api, account: SubjectHash, customer
     let counted = api.cluster().ledger(|ledger| SignUps::count(ledger, account));
     let mut transaction = counted.ok_or(Failed::TooManyCustomers)?;
     Registered::mark(&mut transaction, customer, api.cluster().ledger(Ledger::at));
-    match api.worker().commit(transaction).await {
-        // If the cluster version cannot store the marker yet, self-registration still works.
-        Ok(()) | Err(CommitError::Unavailable(ProposeError::NotUpgraded)) => Ok(()),
-        Err(_) => Err(Failed::TryAgain),
-    }
+    api.worker().commit(transaction).await.map_err(|_| Failed::TryAgain)
 }

@@ -1,8 +1,8 @@
 //! Resets a person's access: afterwards, none of the account's earlier credentials works.
 //!
-//! The reset uses only commands that every cluster version has. The person is disabled first and gets the new role
-//! last, and each step requires the version that the previous step produced. After an interruption or a concurrent
-//! change, the old holder is therefore locked out or still has the old role, and never has the new role.
+//! The person is disabled first and gets the new role last, and each step requires the version that the previous step
+//! produced. After an interruption or a concurrent change, the old holder is therefore locked out or still has the old
+//! role, and never has the new role.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,6 @@ use ledger::command::Command;
 use ledger::id::{ApiTokenId, PersonId};
 use ledger::outcome::Outcome;
 use ledger::people::{NO_PASSWORD, Person, UpdatePerson};
-use ledger::version::Feature;
 use usher_api::auth::api_token::{creator, has_ended};
 use usher_api::auth::steps::Steps;
 use usher_api::http::code::Code;
@@ -85,16 +84,14 @@ async fn remove_credentials(steps: &Steps<'_>, person: PersonId, version: u32) -
     };
     let version = version_after(&step(steps, "clear password", clear).await?)?;
     revoke_api_tokens(steps, person).await?;
-    let documents = steps.api.cluster().ledger(|ledger| {
+    let command = steps.api.cluster().ledger(|ledger| {
         let mut transaction = Transaction::default();
         Resets::add(ledger, &mut transaction, person);
         Confirmed::forget(ledger, &mut transaction, person);
         transaction.audit("reset_access", Some(&person.to_string()));
-        ledger.supports(Feature::EndedUserTokens).then(|| transaction.command())
+        transaction.command()
     });
-    if let Some(command) = documents {
-        step(steps, "end user tokens", command).await?;
-    }
+    step(steps, "end user tokens", command).await?;
     Ok(version)
 }
 

@@ -88,7 +88,7 @@ pub(crate) struct RedeemedCode {
     verifier: Verifier,
 }
 
-/// The encrypted content of a code. The person's [`Resets`] count is appended to it, except in codes of release 0.2.0.
+/// The encrypted content of a code. The person's [`Resets`] count is appended to it.
 #[derive(Serialize, Deserialize)]
 struct CodeContent {
     person: [u8; PersonId::BYTES],
@@ -229,14 +229,9 @@ fn opened(api: &Api, code: &str, verifier: &str) -> Option<(PersonId, u32)> {
     let challenge = URL_SAFE_NO_PAD.encode(Sha256::digest(verifier));
     let code = URL_SAFE_NO_PAD.decode(code).ok()?;
     let plain = cipher(api).decrypt(challenge.as_bytes(), &code)?;
-    let (content, rest): (CodeContent, _) = postcard::take_from_bytes(&plain).ok()?;
+    let (content, resets): (CodeContent, u32) = postcard::from_bytes(&plain).ok()?;
     let is_good = At::from_ms(content.expires_at_ms) > api.cluster().ledger(Ledger::at);
-    is_good.then(|| {
-        (
-            PersonId::from_bytes(content.person),
-            postcard::from_bytes(rest).unwrap_or(0),
-        )
-    })
+    is_good.then(|| (PersonId::from_bytes(content.person), resets))
 }
 
 fn made(api: &Api, person: &Person, resets: u32, at: At, life: Span) -> MadeUserToken {

@@ -8,7 +8,6 @@ use ledger::id::{CustomerId, LicenseId, PersonId, SecretHash};
 use ledger::outcome::Rejection;
 use ledger::people::Person;
 use ledger::time::{At, Span};
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
@@ -16,8 +15,8 @@ use usher_api::http::problem::ApiError;
 use usher_licenses::catalogue::customers::has_address;
 use usher_node::documents::{self, Document, Stored, Transaction};
 use usher_node::keyed_hash::LookupKey;
+use usher_notices::mail::Kind;
 use usher_notices::mail::message::Message;
-use usher_notices::mail::{Kind, can_send};
 
 use super::confirmed::{Confirmed, confirmed_email};
 use super::link::{Request, derive, id_of, is_unfinished};
@@ -70,10 +69,6 @@ impl Document for SignInLink {
 }
 
 impl SignInLink {
-    pub(crate) fn is_offered(ledger: &Ledger) -> bool {
-        can_send(ledger) && ledger.supports(Feature::SignInLinks)
-    }
-
     /// Returns the transaction that stores the link and queues its mail. It is empty if the address gets no link.
     /// `customers` are the unopened customers with this address.
     pub(crate) fn send(ledger: &Ledger, request: &Request<'_>, customers: Vec<CustomerId>) -> Transaction {
@@ -253,7 +248,7 @@ fn can_lose_address(ledger: &Ledger, person: &Person) -> bool {
 /// identity provider, or lead into a stranger's team.
 fn signs_in(ledger: &Ledger, person: &Person) -> bool {
     is_owner(ledger, person)
-        && (person.has_password() || (is_unfinished(ledger, person) && ledger.supports(Feature::Guests)))
+        && (person.has_password() || is_unfinished(ledger, person))
         && Confirmed::is(ledger, person.id, &person.email)
         && ledger.identities_of(person.id).next().is_none()
 }

@@ -10,7 +10,6 @@ use ledger::document::Collection;
 use ledger::id::{CustomerId, DocumentId, LicenseId};
 use ledger::outcome::Rejection;
 use ledger::people::Person;
-use ledger::version::Feature;
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -51,9 +50,7 @@ impl LinkSettings {
 }
 
 fn never_had_people(ledger: &Ledger, customer: CustomerId) -> bool {
-    ledger.supports(Feature::Guests)
-        && ledger.people_of(customer).next().is_none()
-        && !documents::exists::<Opened>(ledger, id(customer))
+    ledger.people_of(customer).next().is_none() && !documents::exists::<Opened>(ledger, id(customer))
 }
 
 /// Whether a link can open a customer. A link never opens a customer that has its own identity provider.
@@ -74,8 +71,7 @@ pub fn licenses(ledger: &Ledger, customer: CustomerId) -> impl Iterator<Item = &
 /// left. It is empty if the marker exists.
 fn close_behind(ledger: &Ledger, person: &Person) -> Transaction {
     let mut transaction = Transaction::default();
-    let is_due =
-        |team: &CustomerId| ledger.supports(Feature::Guests) && !documents::exists::<Opened>(ledger, id(*team));
+    let is_due = |team: &CustomerId| !documents::exists::<Opened>(ledger, id(*team));
     if let Some(team) = person.role.customer().filter(is_due) {
         transaction.put(id(team), None, &Opened { into: None });
     }

@@ -14,7 +14,6 @@ pub mod report;
 use ledger::Ledger;
 use ledger::id::LicenseId;
 use ledger::time::{At, Hour, Span};
-use ledger::version::Feature;
 use trust::{LicenseUsage, UsedHour};
 use usher_analytics::history::Period;
 use usher_api::Api;
@@ -59,9 +58,6 @@ async fn import_part(
     let blocks: Vec<_> = used.chunk_by(|one, next| block(one) == block(next)).collect();
     for used in blocks {
         commit(cluster.ledger(|ledger| hours::import(ledger, license, block(&used[0]), used))).await?;
-    }
-    if !cluster.ledger(|ledger| ledger.supports(Feature::WholeGrants)) {
-        return Ok(());
     }
     let created_at = |ledger: &Ledger| ledger.license(license).map(|license| license.created_at);
     let from = part.from.max(cluster.ledger(created_at).unwrap_or(part.from));

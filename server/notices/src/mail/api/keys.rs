@@ -8,7 +8,6 @@ use ledger::catalogue::{License, LicenseStatus};
 use ledger::document::Collection;
 use ledger::id::{DocumentId, encode_base32};
 use ledger::time::Span;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -102,7 +101,6 @@ pub(super) async fn mail_license_keys(
     if !(1..=KEYS_MAX).contains(&license_keys.len()) {
         return Err(ApiError::field("license_keys", "expected 1 to 100 keys"));
     }
-    api.require(Feature::LicenseMails, "license_keys")?;
     api.cluster().barrier().await?;
     require_server(&api)?;
     api.cluster()

@@ -112,11 +112,6 @@ fn shown(api: &Api, caller: &Caller, id: &str) -> Result<Resource<Mail>, ApiErro
     Ok(Resource::plain(view(api, caller, find(api, caller, id)?)))
 }
 
-/// Fails if the cluster version does not support this kind of mail. Nodes of an earlier release could not read it.
-pub(super) fn require_kind(api: &Api, kind: Kind, field: &'static str) -> Result<(), ApiError> {
-    kind.needs().map_or(Ok(()), |feature| api.require(feature, field))
-}
-
 pub(super) fn require_server(api: &Api) -> Result<(), ApiError> {
     let missing = || {
         ApiError::new(
@@ -249,7 +244,6 @@ pub(super) async fn send_test_mail(
     require_server(&api)?;
     let (id, TestMail { to, kind }) = (DocumentId::from_bytes(caller.derive(&api, "id")), request.value);
     let kind = kind.unwrap_or(Kind::Key);
-    require_kind(&api, kind, "kind")?;
     let mail = Message::test(kind, Some(&to), api.cluster().ledger(Ledger::at));
     let mut transaction = Transaction::default();
     transaction

@@ -5,7 +5,6 @@ use std::net::IpAddr;
 use axum::extract::State;
 use axum::http::StatusCode;
 use ledger::Ledger;
-use ledger::version::Feature;
 use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, ServerName};
 use serde::{Deserialize, Serialize};
@@ -38,7 +37,7 @@ pub(super) struct MailSettings {
     /// The base URL of links in mails.
     links_to: String,
     smtp: Option<SmtpServer>,
-    /// `null` if no mails are sent, and below cluster version 3.
+    /// `null` if no mails are sent.
     health: Option<MailHealth>,
 }
 
@@ -185,7 +184,6 @@ impl NewSmtpServer {
         // A stored secret is reused only for the same server. Sending it to another server could reveal it.
         let before = before.filter(|before| is_same_server(before, &settings));
         if let Some(oauth) = &self.oauth {
-            api.require(Feature::MailOAuth, "oauth")?;
             let mailbox = self.username.as_deref().unwrap_or(&settings.from);
             settings.oauth = Some(oauth.application(api, mailbox, before.and_then(|before| before.oauth.as_ref()))?);
         } else if let Some(username) = self.username.as_deref() {

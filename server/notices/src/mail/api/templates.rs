@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use axum::Json as Answer;
 use axum::extract::State;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -18,7 +17,6 @@ use usher_node::documents::Transaction;
 use usher_node::outbox::read;
 use utoipa::ToSchema;
 
-use super::outbox::require_kind;
 use crate::mail::Kind;
 use crate::mail::message::Message;
 use crate::mail::render::Letter;
@@ -163,7 +161,6 @@ pub(super) async fn change_mail_template(
     request: Json<MailTemplateChange>,
 ) -> Result<Resource<MailTemplate>, ApiError> {
     let (kind, change) = (named(&name)?, request.value);
-    require_kind(&api, kind, "id")?;
     if kind.is_requested() && change.enabled == Some(false) {
         return Err(ApiError::field(
             "enabled",
@@ -176,21 +173,8 @@ pub(super) async fn change_mail_template(
     let revision = expected(seen, template.version, revision);
     let has_default_text = template.body(kind) == kind.definition().body || matches!(change.body, Edit::Clear);
     edit(&mut template, kind, change.subject, change.body)?;
-    let is_current = api
-        .cluster()
-        .ledger(|ledger| ledger.supports(Feature::AssignmentNotices));
-    if has_default_text && is_current && template.body.is_none() && template.body(kind) != kind.definition().body {
+    if has_default_text && template.body.is_none() && template.body(kind) != kind.definition().body {
         template.body = Some(kind.definition().body.to_owned());
-    }
-    for (field, text) in [("subject", &template.subject), ("body", &template.body)] {
-        // A node of an earlier release would leave these variables empty.
-        let uses = |variable: &&str| text.as_ref().is_some_and(|text| text.contains(variable));
-        if ["{includes}", "{counted}", "{advice}"].iter().any(uses) {
-            api.require(Feature::AssignmentNotices, field)?;
-        }
-        if ["{cause}", "{status}"].iter().any(uses) {
-            api.require(Feature::SalesRecords, field)?;
-        }
     }
     template.disabled = change.enabled.map_or(template.disabled, |enabled| !enabled);
     template.version += 1;

@@ -1,7 +1,5 @@
 //! Webhook endpoints.
 
-use std::collections::BTreeSet;
-
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -9,7 +7,6 @@ use ledger::Ledger;
 use ledger::id::DocumentId;
 use ledger::people::Role;
 use ledger::time::Span;
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -162,19 +159,6 @@ pub(super) async fn list_webhooks(State(api): State<Api>, caller: Caller, _: NoQ
     Answer(Webhooks { items })
 }
 
-/// Returns the event types as a set. Fails if the cluster version does not support one of them.
-fn known(api: &Api, events: Vec<EventType>) -> Result<BTreeSet<EventType>, ApiError> {
-    // `Feature::Documents` is not checked here: without it the whole call is refused, not only this field.
-    for feature in events
-        .iter()
-        .map(|kind| kind.needs())
-        .filter(|it| *it != Feature::Documents)
-    {
-        api.require(feature, "events")?;
-    }
-    Ok(events.into_iter().collect())
-}
-
 /// Create a webhook endpoint. It receives the events from now on. Only this response contains its secret.
 #[utoipa::path(
     post, path = "/webhooks", tag = "webhooks", request_body = NewWebhook,
@@ -195,7 +179,7 @@ pub(super) async fn create_webhook(
     let endpoint = Endpoint {
         cluster: api.cluster().ledger(Ledger::cluster_id),
         url: checked(&api, &request.value.url)?,
-        events: known(&api, request.value.events)?,
+        events: request.value.events.into_iter().collect(),
         secret: Endpoint::new_secret(api.lookup(), &api.draw()),
         previous: None,
         disabled: None,
@@ -248,7 +232,7 @@ pub(super) async fn change_webhook(
         (endpoint.url, endpoint.failing_since) = (checked(&api, url)?, None);
     }
     if let Some(events) = change.events {
-        endpoint.events = known(&api, events)?;
+        endpoint.events = events.into_iter().collect();
     }
     if let Some(enabled) = change.enabled {
         endpoint.disabled = (!enabled).then_some(DisabledReason::Manual);

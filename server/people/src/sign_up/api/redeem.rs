@@ -24,6 +24,7 @@ use usher_licenses::catalogue::customers::name_from_address;
 use usher_licenses::licenses::unused::is_unused;
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::keyed_hash::LookupKey;
+use usher_notices::mail::can_send;
 use utoipa::ToSchema;
 
 use super::finish::{MailedLink, run_steps};
@@ -69,7 +70,7 @@ pub(super) async fn start_redemption(
     visitor: Visitor,
     request: Json<NewRedemption>,
 ) -> Result<(StatusCode, Answer<LinkRequested>), ApiError> {
-    if !api.cluster().ledger(SignInLink::is_offered) {
+    if !api.cluster().ledger(can_send) {
         let detail = "This server sends no mail, so keys cannot be redeemed. Your key works in the application anyway.";
         return Err(ApiError::new(Code::Forbidden, detail));
     }

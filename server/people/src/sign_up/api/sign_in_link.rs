@@ -10,7 +10,6 @@ use ledger::actor::Actor;
 use ledger::id::{CustomerId, SecretHash};
 use ledger::outcome::Rejection;
 use ledger::people::{Person, Role};
-use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
 use usher_api::auth::lookup_limit::Source;
@@ -22,6 +21,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::return_to::ReturnTo;
 use usher_api::{Api, Timestamp};
 use usher_node::documents::{self, CommitError, ONLY, Transaction};
+use usher_notices::mail::can_send;
 use utoipa::ToSchema;
 
 use super::finish::{MailedLink, SignUp, run_steps};
@@ -166,7 +166,7 @@ pub(super) async fn get_sign_in_link(State(api): State<PeopleApi>, _: NoQuery) -
 
 fn options(api: &Api) -> Answer<SignInLinkOptions> {
     Answer(api.cluster().ledger(|ledger| SignInLinkOptions {
-        by_mail: SignInLink::is_offered(ledger),
+        by_mail: can_send(ledger),
         all_customers: LinkSettings::of(ledger).all_customers,
     }))
 }
@@ -182,7 +182,6 @@ pub(super) async fn set_sign_in_link(
     caller: Caller,
     request: Json<SignInLinkChange>,
 ) -> Result<Answer<SignInLinkOptions>, ApiError> {
-    api.require(Feature::Guests, "all_customers")?;
     let read = api
         .cluster()
         .ledger(|ledger| documents::get::<LinkSettings>(ledger, ONLY));
@@ -208,7 +207,7 @@ pub(super) async fn start_sign_in_link(
 ) -> Result<(StatusCode, Answer<LinkRequested>), ApiError> {
     api.limit_links(visitor.source().0)?;
     api.cluster().barrier().await?;
-    if !api.cluster().ledger(SignInLink::is_offered) {
+    if !api.cluster().ledger(can_send) {
         let detail = "This server sends no links for signing in. Use your password.";
         return Err(ApiError::new(Code::Forbidden, detail));
     }
