@@ -115,26 +115,42 @@ fn create_private(path: &Path) -> io::Result<()> {
 fn lock(path: &Path) -> Result<Lock, Error> {
     let file = path.join(LOCK_FILE);
     let mut open = open_private(&file).map_err(|source| refused(&file, "open", source))?;
-    if let Err(source) = flock(&open, FlockOperation::NonBlockingLockExclusive) {
-        if source != rustix::io::Errno::WOULDBLOCK {
-            return Err(refused(&file, "lock", source.into()));
-        }
-        let mut text = String::new();
-        let pid = open
-            .read_to_string(&mut text)
-            .ok()
-            .and_then(|_| text.trim().parse().ok());
-        return Err(Error::Locked {
-            directory: path.to_owned(),
-            pid,
-        });
-    }
+    take_lock(&mut open, FlockOperation::NonBlockingLockExclusive, path)?;
     let write_owner = |open: &mut fs::File| {
         open.set_len(0)?;
         writeln!(open, "{}", std::process::id())
     };
     write_owner(&mut open).map_err(|source| refused(&file, "write", source))?;
     Ok(Lock { _file: open })
+}
+
+/// Keeps nodes away from a directory, without writing to it.
+pub(crate) fn lock_for_reading(path: &Path) -> Result<Option<fs::File>, Error> {
+    let file = path.join(LOCK_FILE);
+    let mut open = match fs::File::open(&file) {
+        Err(source) if source.kind() == io::ErrorKind::NotFound => return Ok(None),
+        open => open.map_err(|source| refused(&file, "open", source))?,
+    };
+    take_lock(&mut open, FlockOperation::NonBlockingLockShared, path)?;
+    Ok(Some(open))
+}
+
+fn take_lock(file: &mut fs::File, how: FlockOperation, directory: &Path) -> Result<(), Error> {
+    match flock(&*file, how) {
+        Ok(()) => Ok(()),
+        Err(rustix::io::Errno::WOULDBLOCK) => Err(Error::Locked {
+            directory: directory.to_owned(),
+            pid: io::read_to_string(file).ok().and_then(|text| text.trim().parse().ok()),
+        }),
+        Err(source) => Err(refused(&directory.join(LOCK_FILE), "lock", source.into())),
+    }
+}
+
+pub(crate) fn boot_id() -> io::Result<String> {
+    let named = |source: io::Error| io::Error::new(source.kind(), format!("{BOOT_ID}: {source}"));
+    fs::read_to_string(BOOT_ID)
+        .map(|text| text.trim().to_owned())
+        .map_err(named)
 }
 
 fn open_private(path: &Path) -> io::Result<fs::File> {
@@ -147,7 +163,7 @@ fn open_private(path: &Path) -> io::Result<fs::File> {
         .open(path)
 }
 
-fn refused(path: &Path, operation: &'static str, source: io::Error) -> Error {
+pub(crate) fn refused(path: &Path, operation: &'static str, source: io::Error) -> Error {
     match source.kind() {
         io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem => Error::Denied {
             path: path.to_owned(),
@@ -193,10 +209,7 @@ impl Disk for Directory {
     }
 
     fn boot_id(&self) -> io::Result<String> {
-        let named = |source: io::Error| io::Error::new(source.kind(), format!("{BOOT_ID}: {source}"));
-        fs::read_to_string(BOOT_ID)
-            .map(|text| text.trim().to_owned())
-            .map_err(named)
+        boot_id()
     }
 
     fn free_bytes(&self) -> io::Result<u64> {

@@ -37,6 +37,11 @@ fn is_data(name: &str) -> bool {
     [LOG, WAL_FILE, STATE].contains(&name) || name.starts_with(SNAPSHOTS)
 }
 
+/// Whether a file is one of those that the ledger is loaded from.
+pub(crate) fn is_of_store(name: &str) -> bool {
+    name == FILE || is_data(name)
+}
+
 /// Deletes the log, the state and the snapshots, durably.
 ///
 /// # Errors

@@ -14,6 +14,7 @@
 pub mod archive;
 pub mod checkpoint;
 mod codec;
+pub mod copy;
 mod directory;
 pub mod disk;
 mod error;
@@ -31,6 +32,7 @@ pub mod log;
 pub mod lost_sync;
 pub mod marker_files;
 mod memory;
+mod overlay;
 pub mod snapshot;
 
 pub use directory::Directory;
@@ -38,3 +40,4 @@ pub use error::Error;
 pub use format_file::StoreId;
 pub use identity::{Contents, contents, erase, identify};
 pub use memory::MemoryDisk;
+pub use overlay::Overlay;
