@@ -9,6 +9,7 @@ mod combined;
 mod counts;
 mod documents;
 mod examples;
+mod explanations;
 mod frozen;
 mod identity;
 mod large;

@@ -12,6 +12,7 @@ use ledger::id::SecretHash;
 use ledger::invariants::check_ledger;
 use ledger::outcome::{Outcome, Rejection};
 use ledger::seat::Preview;
+use ledger::seat::SessionTerms;
 use ledger::time::At;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -98,8 +99,12 @@ impl World {
     /// Applies a proposal to the ledger and to the model, and checks that they agree and that every invariant holds.
     fn apply(&mut self, at: At, proposal: &Proposal) {
         let preview = self.preview(at, proposal);
-        let applied = apply_checked(&mut self.ledger, at, proposal);
+        let mut applied = apply_checked(&mut self.ledger, at, proposal);
         self.check_preview(&preview, &applied.outcome);
+        if let Outcome::Granted(allowance) = &mut applied.outcome {
+            // The model's plans have no dates, units or meters.
+            assert_eq!(allowance.terms.take(), Some(SessionTerms::default()));
+        }
         self.model.advance(at);
         assert_eq!(applied.outcome, self.model.apply(proposal), "to {proposal:?}");
         for number in 0..LICENSES {

@@ -1,8 +1,11 @@
 //! Results do not depend on the shape of a command, or on the table in which a setting is stored.
 
+use std::collections::HashSet;
+use std::mem::discriminant;
+
 use ledger::Ledger;
 use ledger::actor::Actor;
-use ledger::audit::{AuditEvent, AuditLeaf};
+use ledger::audit::{AuditEvent, AuditLeaf, AuditRecord};
 use ledger::catalogue::{License, LicenseStatus, OfflineMode, PlanSetting, PlanSettings};
 use ledger::command::{Command, Entry, Proposal};
 use ledger::outcome::{Outcome, Rejection};
@@ -180,6 +183,56 @@ proptest! {
             prop_assert_eq!(new.plan_settings(plan.id), old.plan_settings(plan.id));
         }
     }
+}
+
+/// The outcome of a proposal, and its audit records without the explanations of refusals.
+fn whole_results(ledger: &mut Ledger, at: At, proposal: Proposal) -> (Outcome, Vec<String>) {
+    let outcome = ledger.apply(&Entry::at(at, vec![proposal])).remove(0).outcome;
+    let shown = |record: AuditRecord| match AuditLeaf::decode(&record.leaf).unwrap().into_parts().0.event {
+        AuditEvent::Refused { command, rejection, .. } => format!("{command} {}", rejection.code()),
+        event => format!("{event:?}"),
+    };
+    (outcome, ledger.take_changes().audit.into_iter().map(shown).collect())
+}
+
+proptest! {
+    #![proptest_config(config(32))]
+
+    #[test]
+    fn version_6_with_one_shape_decides_and_records_like_version_5(
+        run in prop_oneof![activations::run(1..200), sharing::run_at(1..200, Just(false))],
+    ) {
+        let (mut old, mut new, mut caller) = (Ledger::new(), Ledger::new(), Caller::new());
+        for (ledger, version) in [(&mut old, 5), (&mut new, 6)] {
+            for command in run.start.iter().cloned().chain([cluster::raise(version)]) {
+                results(ledger, START, proposal(Actor::System, command));
+            }
+        }
+        for event in run.events {
+            for (at, asked) in caller.proposals(event, &old).into_iter().take(30) {
+                let current = Proposal { command: asked.command.clone().into_current_shape(), ..asked.clone() };
+                let expected = whole_results(&mut old, at, asked.clone());
+                prop_assert_eq!(&whole_results(&mut new, at, current), &expected, "to {:?}", asked);
+                caller.record(&expected.0);
+            }
+        }
+    }
+}
+
+#[test]
+fn each_operation_has_one_current_shape() {
+    let shapes = |commands: &mut dyn Iterator<Item = Command>| {
+        commands
+            .map(|command| discriminant(&command))
+            .collect::<HashSet<_>>()
+            .len()
+    };
+    let all = || examples::commands().into_iter().map(|(_, command)| command);
+    // A plan, a license, a grant, a loan and an acquire have 20 shapes together.
+    assert_eq!(
+        shapes(&mut all()) - shapes(&mut all().map(Command::into_current_shape)),
+        20 - 5
+    );
 }
 
 #[test]

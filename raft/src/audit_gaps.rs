@@ -27,7 +27,6 @@ pub(crate) async fn fill(peers: Arc<Peers>, history: StateFile) {
     loop {
         sleep(pause).await;
         let before = history.audit_missing();
-        // Ask only peers that report their gaps, because older releases do not know this request.
         for peer in peers.fence.histories().missing().into_keys() {
             if peer != peers.me
                 && history.audit_missing() > 0

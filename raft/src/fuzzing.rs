@@ -23,7 +23,7 @@ use crate::tls::Certificate;
 use crate::types::{Batch, LogEntry, LogId, Membership, Payload, TypeConfig, Vote};
 use crate::wire::{
     Answer, Appended, Hello, JOIN_BYTES_MAX, JoinReply, JoinRequest, Member, MemberList, NodeFacts, PROTOCOL,
-    ProposeRefusal, Reply, Request, Synchronised,
+    ProposeRefusal, Reply, Request,
 };
 
 /// A kind of message between peers.
@@ -237,16 +237,7 @@ pub fn frame_samples(tick: &Entry) -> Vec<(Message, Vec<u8>)> {
         Answer::HandedOver(Err("busy".to_owned())),
     ];
     let mut samples: Vec<_> = requests.map(|request| (Message::Request, frame(&request))).into();
-    samples.extend(answers.map(|answer| {
-        (
-            Message::Reply,
-            frame(&Reply {
-                wall_ms: 9,
-                answer,
-                synchronised: Synchronised(true),
-            }),
-        )
-    }));
+    samples.extend(answers.map(|answer| (Message::Reply, frame(&Reply::new(9, true, answer)))));
     let key = NodeKey::generate().expect("a key can be made");
     samples.extend([
         (

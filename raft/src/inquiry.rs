@@ -51,10 +51,10 @@ fn places(peers: &Peers, members: Vec<NodeId>) -> Vec<Place> {
 }
 
 async fn exchange(stream: &mut BoxStream) -> io::Result<Answer> {
-    // Inquiries use the `Facts` request, because release 0.1.0 does not know inquiries but can answer that request.
+    // A node that does not know inquiries answers with its facts, which still show a recovery that it runs.
     frame::write(stream, &Request::Facts).await?;
     let reply: Reply = frame::read(stream, frame::FRAME_BYTES_MAX).await?;
-    Ok(reply.answer)
+    Ok(reply.into_answer())
 }
 
 /// Asks at the addresses of these members at the same time, and returns the answers that arrive.

@@ -397,7 +397,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_node_of_the_first_release_is_refused_after_the_version_was_raised() {
+    async fn a_node_of_the_first_release_is_told_why_it_cannot_join() {
         let (node, token) = founded().await;
         let address = node.peer_address().to_string();
         let key = NodeKey::generate().unwrap();

@@ -9,7 +9,6 @@ use ledger::command::{Command, Entry, Proposal};
 use ledger::id::NodeId;
 use ledger::outcome::Applied;
 use ledger::time::{At, SessionTime};
-use ledger::version::Feature;
 use openraft::ServerState;
 use openraft::rt::WatchReceiver;
 use tokio::sync::watch;
@@ -34,9 +33,6 @@ const TICK_PAUSE_MIN: Duration = Duration::from_millis(1);
 /// The longest pause between such ticks. A pause normally lasts as long as the tick before it, but a slower tick has
 /// mostly waited for disks and the network.
 const TICK_PAUSE_MAX: Duration = Duration::from_millis(3);
-
-/// Before cluster version 4, each tick ends more sessions, so the pause lasts this many times as long as the tick.
-const LARGE_TICK_PAUSE_TIMES: u32 = 3;
 
 /// The leader's side of proposing. Every node has one; it refuses proposals while its node is not the leader.
 pub(crate) struct Leadership {
@@ -179,12 +175,7 @@ impl Leadership {
         self.propose(vec![Proposal::by_system(Command::Tick)]).await.ok()?;
         // Pause between ticks, so that other requests do not queue behind them on every node. Expired sessions can
         // wait, because a command ends those of its license before it counts seats.
-        let is_small = self.machine.ledger(|ledger| ledger.supports(Feature::EndsInSteps));
-        let pause = if is_small {
-            begun.elapsed().clamp(TICK_PAUSE_MIN, TICK_PAUSE_MAX)
-        } else {
-            (begun.elapsed() * LARGE_TICK_PAUSE_TIMES).clamp(TICK_PAUSE_MIN, TICK_EVERY)
-        };
+        let pause = begun.elapsed().clamp(TICK_PAUSE_MIN, TICK_PAUSE_MAX);
         self.machine.ledger(Ledger::is_behind).then_some(pause)
     }
 

@@ -346,10 +346,10 @@ impl Connection {
         .await??;
         let wall = Wall {
             ms: reply.wall_ms,
-            is_synchronised: reply.synchronised.0,
+            is_synchronised: reply.is_synchronised,
         };
         self.peers.record(self.to, wall, sent, self.peers.boot_ms());
-        Ok(reply.answer)
+        Ok(reply.into_answer())
     }
 }
 

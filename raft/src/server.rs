@@ -33,7 +33,6 @@ use crate::tls::{Accepted, Certificate, PeerTls};
 use crate::types::Vote;
 use crate::wire::{
     Answer, Appended, Candidacy, Hello, JOIN_BYTES_MAX, JoinReply, JoinRequest, MemberList, PROTOCOL, Reply, Request,
-    Synchronised,
 };
 
 /// How long the other end may take to identify itself.
@@ -150,8 +149,9 @@ impl PeerPort {
         if let Some(certificate) = certificate {
             self.check_member(hello, certificate)?;
         }
-        self.peers.fence.check(hello.from, hello.greeting)?;
-        self.peers.greeted(hello.from, hello.supports)
+        self.peers.greeted(hello.from, hello.supports)?;
+        let greeting = hello.greeting.ok_or("the peer sent no greeting")?;
+        self.peers.fence.check(hello.from, greeting)
     }
 
     fn check_member(&self, hello: &Hello, certificate: &Certificate) -> Result<(), String> {
@@ -185,11 +185,7 @@ impl PeerPort {
             if inquirer.is_member && !standing.asker_is_twin && !standing.epoch.differs(greeting.epoch) {
                 self.peers.record_address(node, inquirer.address.as_deref());
             }
-            let reply = Reply {
-                wall_ms: self.peers.wall_ms(),
-                answer: Answer::Standing(standing),
-                synchronised: Synchronised::default(),
-            };
+            let reply = Reply::new(self.peers.wall_ms(), false, Answer::Standing(standing));
             replied_ms = self.peers.boot_ms();
             frame::write(&mut stream, &reply).await?;
         }
@@ -231,11 +227,7 @@ impl PeerPort {
             self.peers.forwarders.record(peer, &request);
             let answer = self.handle(request, &mut receiving).await?;
             let wall = self.peers.wall(cluster_time);
-            let reply = Reply {
-                wall_ms: wall.ms,
-                answer,
-                synchronised: Synchronised(wall.is_synchronised),
-            };
+            let reply = Reply::new(wall.ms, wall.is_synchronised, answer);
             frame::write(&mut stream, &reply).await?;
         }
     }

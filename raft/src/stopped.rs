@@ -10,7 +10,7 @@ use ledger::command::{Command, Entry, Proposal};
 use ledger::id::{ClusterId, EpochId};
 use ledger::outcome::Outcome;
 use ledger::time::At;
-use ledger::version::Feature;
+use ledger::version::ClusterVersion;
 use openraft::alias::CommittedLeaderIdOf;
 use openraft::entry::RaftEntry;
 use openraft::impls::BasicNode;
@@ -191,9 +191,8 @@ impl StoppedNode {
 }
 
 fn first_entry(ledger: &Ledger, new: NewEpoch) -> Entry {
-    // Raise the version only as far as epochs require. Further raises are left to the upgrade, so that a rollback stays
-    // possible.
-    let version = Feature::Epochs.since();
+    // Raise the version only as far as this release needs, so that a rollback stays possible.
+    let version = ClusterVersion::OLDEST_SERVED;
     let raise = (ledger.cluster_version() < version).then_some(Command::RaiseClusterVersion { version });
     let last = ledger.seq().epoch().max(new.after.unwrap_or(0));
     let skipped = (ledger.seq().epoch()..last).map(|before| Command::BeginEpoch { epoch: before + 1 });

@@ -69,8 +69,8 @@ async fn a_new_cluster_starts_at_the_newest_version() {
     let node = start(&identity, dir.path()).await.unwrap();
     assert_eq!(format(dir.path()), "format 1");
     node.found(first(&identity)).await.unwrap();
-    assert_eq!(node.cluster().ledger(Ledger::cluster_version), ClusterVersion::V5);
-    assert_eq!(format(dir.path()), "format 5");
+    assert_eq!(node.cluster().ledger(Ledger::cluster_version), ClusterVersion::V6);
+    assert_eq!(format(dir.path()), "format 6");
     let history = node.cluster().latest_history().await.unwrap();
     let audit = history.audit(0..2, 2).await.unwrap();
     let told: Vec<String> = audit
@@ -157,5 +157,5 @@ async fn a_node_stops_at_an_unknown_version_and_names_the_release_to_install() {
         why.contains("version 99") && why.contains("install the newer release"),
         "{why}"
     );
-    assert_eq!(format(dir.path()), "format 5");
+    assert_eq!(format(dir.path()), "format 6");
 }

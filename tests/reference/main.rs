@@ -5,8 +5,6 @@
 mod commands;
 mod settings;
 
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::path::Path;
 
 use ledger::version::{ClusterVersion, Feature};
@@ -86,15 +84,11 @@ fn reference_page_of_error_codes_matches_the_code() {
 
 #[test]
 fn reference_page_of_cluster_version_features_matches_the_code() {
-    let mut rows: BTreeMap<_, Vec<&str>> = BTreeMap::new();
-    for (feature, subject, text) in Feature::LATER {
-        rows.entry((Reverse(feature.since()), *subject)).or_default().push(text);
-    }
-    let row = |((Reverse(version), subject), texts): ((Reverse<ClusterVersion>, &str), Vec<&str>)| {
-        [version.to_string(), subject.to_owned(), texts.join("; ")]
-    };
-    let headings = ["version", "subject", "features"];
-    check_part("docs/operate/upgrade.md", &table(headings, rows.into_iter().map(row)));
+    let waiting = Feature::LATER
+        .iter()
+        .filter(|(it, _)| it.since() > ClusterVersion::OLDEST_SERVED);
+    let rows = waiting.map(|(feature, text)| [feature.since().to_string(), (*text).to_owned()]);
+    check_part("docs/operate/upgrade.md", &table(["version", "feature"], rows));
 }
 
 #[test]

@@ -143,6 +143,23 @@ fn code_checks_for_a_named_feature_and_never_compares_cluster_versions() {
 }
 
 #[test]
+fn only_the_ledger_asks_for_a_feature_of_a_closed_version() {
+    let features = std::fs::read_to_string(root().join("ledger/src/base/version.rs")).unwrap();
+    let closed = |line: &str| {
+        let (version, name) = line.trim().split_once(':')?.0.split_once(' ')?;
+        let is_closed = ["V2", "V3", "V4", "V5"].contains(&version);
+        is_closed.then(|| format!("Feature::{name}"))
+    };
+    let closed: Vec<String> = features.lines().filter_map(closed).collect();
+    assert!(closed.len() > 40, "the features are found");
+    let files = ["src", "server", "raft/src", "storage/src"].map(|dir| sources(&root().join(dir), &[".rs"]));
+    none(
+        &lines(&files.concat(), |line| closed.iter().any(|name| line.contains(name))),
+        "older data is migrated before it is served, so this feature is always there",
+    );
+}
+
+#[test]
 fn sources_contain_no_leftover_markers_or_debug_code() {
     let files = without(
         sources(&root(), &[".rs", ".py", ".md", ".toml", "Makefile", ".mk"]),

@@ -128,13 +128,10 @@ pub(super) fn build(seed: u64, world: &Arc<World>, nodes: &[String]) -> Result<(
     Ok((sim, machines))
 }
 
-/// Every third run starts with the cluster version of an earlier release.
-pub(super) const fn founded_at(seed: u64) -> ClusterVersion {
+/// Every third run starts with the cluster version of the previous release.
+const fn founded_at(seed: u64) -> ClusterVersion {
     match seed % 12 {
-        0 => ClusterVersion::V1,
-        4 => ClusterVersion::V2,
-        8 => ClusterVersion::V3,
-        2 => ClusterVersion::V4,
+        0 | 2 | 4 | 8 => ClusterVersion::OLDEST_SERVED,
         _ => ClusterVersion::NEWEST,
     }
 }

@@ -18,13 +18,14 @@ use crate::people::{CreateIdentityProvider, ProviderKind};
 use crate::reject::not_allowed;
 use crate::time::REMEMBERED_FOR;
 use crate::validate;
+use crate::version::Feature;
 
 impl Ledger {
     /// Returns the result of a proposal: the stored one if the request is a repetition, otherwise by applying its
     /// command.
     pub(crate) fn decide(&mut self, proposal: &Proposal) -> Outcome {
         match self.stored_result(proposal) {
-            Some(Ok(outcome)) => return outcome.clone(),
+            Some(Ok(outcome)) => return outcome,
             Some(Err(rejection)) => return self.refuse(proposal, rejection),
             None => {}
         }
@@ -43,17 +44,21 @@ impl Ledger {
     }
 
     /// The stored result for the proposal's request id, or a rejection if it belongs to a different request.
-    pub(crate) fn stored_result(&self, proposal: &Proposal) -> Option<Result<&Outcome, Rejection>> {
+    pub(crate) fn stored_result(&self, proposal: &Proposal) -> Option<Result<Outcome, Rejection>> {
         let request = proposal.request?;
         let answer = self.answers.get(request.id, self.meta.session_time)?;
         let is_same = answer.request == request;
-        Some(is_same.then_some(&answer.outcome).ok_or(Rejection::RequestIdReused))
+        Some(
+            is_same
+                .then(|| self.answers.outcome(answer))
+                .ok_or(Rejection::RequestIdReused),
+        )
     }
 
     /// The stored result of this very request.
-    pub fn stored_outcome(&self, request: Request) -> Option<&Outcome> {
+    pub fn stored_outcome(&self, request: Request) -> Option<Outcome> {
         let answer = self.answers.get(request.id, self.meta.session_time)?;
-        (answer.request == request).then_some(&answer.outcome)
+        (answer.request == request).then(|| self.answers.outcome(answer))
     }
 
     /// Applies a command and writes its audit record. Rules also call this to run a nested command.
@@ -114,7 +119,8 @@ impl Ledger {
         }
         // A document write that lost a race is retried by its sender, so it is not audited as a refusal.
         if proposal.command.audit() != Audit::Quiet && rejection != Rejection::DocumentChanged {
-            let command = Arc::from(proposal.command.name());
+            let narrowest = self.narrowest_shape(&proposal.command);
+            let command = Arc::from(narrowest.as_ref().unwrap_or(&proposal.command).name());
             let client = request.and_then(|request| request.client);
             let client = client.filter(|client| validate::client(Some(client)).is_ok());
             self.record_with_host(
@@ -124,35 +130,49 @@ impl Ledger {
                     command,
                     license,
                     holder,
-                    rejection: rejection.clone(),
+                    rejection: self.hashed_part(&rejection).0,
                 },
             );
         }
         Outcome::Rejected(rejection)
     }
 
+    /// Splits a rejection into the part that is hashed, and the `problem` that only its caller gets.
+    fn hashed_part(&self, rejection: &Rejection) -> (Rejection, Option<Arc<str>>) {
+        match rejection.problem().filter(|_| self.supports(Feature::Commands)) {
+            Some(problem) => (
+                rejection.clone().with_problem(Arc::default()),
+                Some(Arc::clone(problem)),
+            ),
+            None => (rejection.clone(), None),
+        }
+    }
+
     /// Stores a result, so that a repeated request changes nothing. Grants are not stored, because a repeated request
     /// finds their session, activation or ticket. Requests that were too late or reused an id are not stored either.
     fn remember(&mut self, request: Request, outcome: &Outcome) {
-        match outcome {
+        let (outcome, problem) = match outcome {
             Outcome::Granted(_)
             | Outcome::Permitted(_)
             | Outcome::Queued(_)
             | Outcome::Beats(_)
-            | Outcome::Rejected(Rejection::RequestTooLate | Rejection::RequestIdReused) => {}
+            | Outcome::Rejected(Rejection::RequestTooLate | Rejection::RequestIdReused) => return,
+            Outcome::Rejected(rejection) => {
+                let (rejection, problem) = self.hashed_part(rejection);
+                (Outcome::Rejected(rejection), problem)
+            }
             Outcome::Done
             | Outcome::Released { .. }
             | Outcome::Changed { .. }
             | Outcome::Admitted { .. }
-            | Outcome::Metered(_)
-            | Outcome::Rejected(_) => {
-                let forget_at = self.meta.session_time.after(REMEMBERED_FOR);
-                self.answers.remember(Answer {
-                    request,
-                    outcome: outcome.clone(),
-                    forget_at,
-                });
-            }
-        }
+            | Outcome::Metered(_) => (outcome.clone(), None),
+        };
+        let forget_at = self.meta.session_time.after(REMEMBERED_FOR);
+        let answer = Answer {
+            request,
+            outcome,
+            forget_at,
+        };
+        self.answers.remember(answer, problem);
     }
 }

@@ -1,10 +1,12 @@
 //! The stored results of requests, by request id.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use crate::answer::Answer;
+use crate::answer::{Answer, Explanation};
 use crate::bulk::bulk;
 use crate::id::RequestId;
+use crate::outcome::Outcome;
 use crate::row::rows::Rows;
 use crate::time::SessionTime;
 
@@ -12,6 +14,7 @@ use crate::time::SessionTime;
 #[derive(Debug, Default)]
 pub(crate) struct Answers {
     pub(crate) rows: Rows<Answer>,
+    pub(crate) explanations: Rows<Explanation>,
     /// The ids of the stored results, ordered by their deletion time.
     forget: BTreeSet<(SessionTime, RequestId)>,
 }
@@ -22,10 +25,22 @@ impl Answers {
         self.rows.get(request).filter(|answer| answer.forget_at > now)
     }
 
-    /// Stores a result. It replaces an outdated one.
-    pub(crate) fn remember(&mut self, answer: Answer) {
-        self.forget(answer.request.id);
-        self.forget.insert((answer.forget_at, answer.request.id));
+    /// The outcome of a stored result, as its caller gets it.
+    pub(crate) fn outcome(&self, answer: &Answer) -> Outcome {
+        match (answer.outcome.clone(), self.explanations.get(answer.request.id)) {
+            (Outcome::Rejected(rejection), Some(it)) => Outcome::Rejected(rejection.with_problem(it.problem.clone())),
+            (outcome, _) => outcome,
+        }
+    }
+
+    /// Stores a result, and the `problem` that was taken out of it. It replaces an outdated result.
+    pub(crate) fn remember(&mut self, answer: Answer, problem: Option<Arc<str>>) {
+        let request = answer.request.id;
+        self.forget(request);
+        self.forget.insert((answer.forget_at, request));
+        if let Some(problem) = problem {
+            self.explanations.put(Explanation { request, problem });
+        }
         self.rows.put(answer);
     }
 
@@ -40,6 +55,7 @@ impl Answers {
     }
 
     fn forget(&mut self, request: RequestId) -> bool {
+        self.explanations.remove(request);
         let gone = self.rows.remove(request);
         gone.inspect(|answer| _ = self.forget.remove(&(answer.forget_at, request)))
             .is_some()
@@ -50,7 +66,7 @@ impl Answers {
     }
 
     pub(crate) fn index_follows_rows(&self) -> bool {
-        self.forget == self.index_of_rows()
+        self.forget == self.index_of_rows() && self.explanations.iter().all(|it| self.rows.contains(it.request))
     }
 
     fn index_of_rows(&self) -> BTreeSet<(SessionTime, RequestId)> {

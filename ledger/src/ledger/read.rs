@@ -1,6 +1,6 @@
 //! Reading the ledger's own state: its numbers, its times and its version.
 
-use crate::command::Request;
+use crate::command::{Command, Request};
 use crate::id::{ClusterId, RequestId, Seq};
 use crate::ledger::Ledger;
 use crate::time::{At, SessionTime};
@@ -37,6 +37,12 @@ impl Ledger {
     /// result is false.
     pub fn supports(&self, feature: Feature) -> bool {
         self.meta.cluster_version >= feature.since()
+    }
+
+    /// The command that says most exactly what `command` changes, if that is another one. From cluster version 6, a
+    /// new name and new settings arrive in the same shape, but a site allows only one, and a refusal names which it was.
+    pub(crate) fn narrowest_shape(&self, command: &Command) -> Option<Command> {
+        self.supports(Feature::Commands).then(|| command.oldest_shape())?
     }
 
     /// Whether the result of a request is stored.

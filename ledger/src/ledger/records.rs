@@ -7,6 +7,11 @@ use crate::row::rows::Record;
 use crate::row::tables::tables;
 use crate::seat::state::sessions::sum as session_sum;
 
+/// The part of the digest of a row on which nodes need not agree.
+fn unhashed<R>(_: &R) -> Sum {
+    Sum::default()
+}
+
 macro_rules! records {
     ($(
         $number:literal $name:literal $table:ident since $since:ident: $module:ident::$row:ident $(($($key:tt)+))?

@@ -1,9 +1,12 @@
 //! Stored results of requests. They are kept for a while, so that a repeated request gets the same result and changes
 //! nothing.
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 
 use crate::command::Request;
+use crate::id::RequestId;
 use crate::outcome::Outcome;
 use crate::time::SessionTime;
 
@@ -16,4 +19,13 @@ pub struct Answer {
     pub outcome: Outcome,
     /// When the result is deleted.
     pub forget_at: SessionTime,
+}
+
+/// The explanation of a stored rejection, for a caller who repeats the request. It is not part of the digest, so nodes
+/// of two releases may word it differently.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Explanation {
+    pub request: RequestId,
+    /// The rejection's `problem`.
+    pub problem: Arc<str>,
 }

@@ -9,6 +9,7 @@ use crate::activation::Permit;
 use crate::catalogue::{Entitlements, OfflineMode};
 use crate::id::{CustomerId, FingerprintHash, LicenseId, NodeId, Seq, SessionHash, SessionNo};
 use crate::meter::Balance;
+use crate::seat::SessionTerms;
 use crate::sharing::QueuePosition;
 use crate::time::{At, Span};
 
@@ -91,6 +92,10 @@ pub struct Allowance {
     pub in_use: u32,
     /// The license's entitlements.
     pub entitlements: Arc<Entitlements>,
+    /// The session's terms at the moment of an acquire; `None` for a heartbeat. Nodes send them beside the outcome,
+    /// whose bytes cannot change. A leader of 0.5.0 sends none.
+    #[serde(skip)]
+    pub terms: Option<SessionTerms>,
 }
 
 /// The answer to a report or a spend.

@@ -1,7 +1,7 @@
 //! Why the ledger rejects a command, and what follows from each rejection: its code, and how reports count it.
 //!
-//! Nodes send rejections to each other and hash their texts. Variants are only appended, and their fields and texts never
-//! change.
+//! Nodes send rejections to each other and hash them. Variants are only appended, and their fields never change. A
+//! `problem` is hashed only up to cluster version 5, so a text that such a ledger can return never changes either.
 
 use std::fmt;
 use std::sync::Arc;
@@ -373,6 +373,22 @@ impl Rejection {
     /// The permanent code for clients. The meaning of a code never changes.
     pub const fn code(&self) -> &'static str {
         self.line().0
+    }
+
+    /// The English explanation, if the rejection has one. It is empty in the audit log from cluster version 6.
+    pub const fn problem(&self) -> Option<&Arc<str>> {
+        match self {
+            Self::NotAllowed { problem } | Self::InvalidField { problem, .. } => Some(problem),
+            _ => None,
+        }
+    }
+
+    /// This rejection with another explanation, if it has one.
+    pub(crate) fn with_problem(mut self, text: Arc<str>) -> Self {
+        if let Self::NotAllowed { problem } | Self::InvalidField { problem, .. } = &mut self {
+            *problem = text;
+        }
+        self
     }
 
     /// Whether the end of a session can let the same command succeed.

@@ -10,6 +10,7 @@ mod types {
     pub(super) mod machine;
     pub(super) mod request;
     pub(super) mod session;
+    pub(super) mod terms;
 }
 
 pub(crate) mod state {
@@ -37,6 +38,7 @@ pub(crate) mod rules {
     pub(crate) mod release;
     pub(crate) mod retry;
     pub(crate) mod start;
+    pub(crate) mod terms;
     pub(crate) mod unconfirmed;
 }
 
@@ -55,6 +57,7 @@ pub use types::closing::{Closing, ENDED_AT_ONCE_MAX};
 pub use types::commands::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith, Acquirer, Detail};
 pub use types::machine::{HardwareHash, SessionComputer, SessionMachine, SystemUser};
 pub use types::session::{EndCause, EndedSession, OfflineApp, Seats, Session, SessionState};
+pub use types::terms::{SessionMeter, SessionMeters, SessionTerms};
 
 pub(crate) use types::deadlines::Until;
 pub use types::deadlines::{heartbeat_max, held_for};

@@ -12,7 +12,7 @@ mod site;
 use std::sync::Arc;
 
 use ledger::actor::Actor;
-use ledger::answer::Answer;
+use ledger::answer::{Answer, Explanation};
 use ledger::audit::{AuditEvent, AuditLeaf, LeafV1};
 use ledger::catalogue::{
     Branding, CreateCustomer, CreateLicense, CreatePlan, CreateProduct, Customer, Entitlement, Entitlements,
@@ -619,6 +619,7 @@ fn allowance() -> Box<Allowance> {
         seats: 10,
         in_use: 3,
         entitlements: Arc::new(entitlements()),
+        terms: None,
     })
 }
 
@@ -990,6 +991,10 @@ pub(crate) fn rows() -> Vec<Row> {
     rows.push(loans::row());
     rows.push(machines::row());
     rows.extend(sharing::rows());
+    rows.push(Row::Explanation(Explanation {
+        request: REQUEST.id,
+        problem: text("give 1 to 10"),
+    }));
     rows
 }
 

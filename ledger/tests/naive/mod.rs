@@ -497,6 +497,7 @@ impl Model {
             seats: self.seats(license.id),
             in_use: self.held(license.id),
             entitlements: Arc::new(Entitlements::new()),
+            terms: None,
         })
     }
 

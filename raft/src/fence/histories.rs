@@ -5,8 +5,7 @@ use std::ops::Range;
 
 use ledger::id::NodeId;
 
-/// The audit records that each node lacks. A node is not listed if it is silent or runs release 0.1.0, and is then
-/// assumed to possibly have all records.
+/// The audit records that each node lacks. A silent node is not listed, and may have all records.
 #[derive(Debug)]
 pub(crate) struct Histories(pub(super) BTreeMap<NodeId, Vec<Range<u64>>>);
 

@@ -158,17 +158,15 @@ impl Fence {
         }
     }
 
-    /// Checks a peer that has connected, before any of its requests is handled. Release 0.1.0 sends no greeting.
-    pub(crate) fn check(&self, peer: NodeId, greeting: Option<Greeting>) -> Result<(), String> {
-        if self.is_stranger(peer, greeting.map_or_default(|greeting| greeting.epoch)) {
+    /// Checks a peer that has connected, before any of its requests is handled.
+    pub(crate) fn check(&self, peer: NodeId, greeting: Greeting) -> Result<(), String> {
+        if self.is_stranger(peer, greeting.epoch) {
             return Err(format!("node {peer} is in another epoch"));
         }
-        if let Some(greeting) = greeting {
-            if self.known().runs.is_later_twin(peer, greeting.run.id, self.now_ms()) {
-                return Err(format!("node {peer} runs twice"));
-            }
-            self.record_acknowledged([(self.me, greeting.acknowledged)]);
+        if self.known().runs.is_later_twin(peer, greeting.run.id, self.now_ms()) {
+            return Err(format!("node {peer} runs twice"));
         }
+        self.record_acknowledged([(self.me, greeting.acknowledged)]);
         self.exclusion().map_or(Ok(()), |why| Err(why.to_string()))
     }
 

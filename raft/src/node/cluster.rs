@@ -71,8 +71,11 @@ impl Cluster {
     }
 
     /// Proposes a command and waits for its outcome. Works on any node.
-    pub async fn propose(&self, proposal: Proposal) -> Result<Applied, ProposeError> {
-        self.require(proposal.command.needs()).await?;
+    pub async fn propose(&self, mut proposal: Proposal) -> Result<Applied, ProposeError> {
+        let version = self.ledger(Ledger::cluster_version);
+        if version < proposal.command.since() {
+            self.require(proposal.command.needs()).await?;
+        }
         let would_grow = || self.ledger(|ledger| ledger.would_grow(&proposal));
         if self.is_memory_full() && would_grow() {
             // Catch up first. A repeated request needs no memory if the result of its first attempt is stored, but this
@@ -81,6 +84,9 @@ impl Cluster {
             if would_grow() {
                 return Err(ProposeError::MemoryFull);
             }
+        }
+        if version >= Feature::Commands.since() {
+            proposal.command = proposal.command.into_current_shape();
         }
         self.proposer.propose(proposal).await
     }
@@ -101,8 +107,7 @@ impl Cluster {
 
     /// Fails with [`ProposeError::NotUpgraded`] unless the cluster supports a feature.
     pub async fn require(&self, feature: Feature) -> Result<(), ProposeError> {
-        // Every cluster has `Feature::First`, so that check needs no lock.
-        let is_reached = || feature == Feature::First || self.ledger(|ledger| ledger.supports(feature));
+        let is_reached = || self.ledger(|ledger| ledger.supports(feature));
         if is_reached() {
             return Ok(());
         }
@@ -180,7 +185,7 @@ impl Cluster {
         self.peers.fence.notices(&self.peers.members())
     }
 
-    /// How many audit records each node lacks. Nodes that do not answer or run the first release are left out.
+    /// How many audit records each node lacks. Nodes that do not answer are left out.
     pub fn audit_missing(&self) -> BTreeMap<NodeId, u64> {
         self.peers.fence.histories().missing()
     }

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use ledger::id::NodeId;
-use ledger::version::Feature;
 use openraft::rt::WatchReceiver;
 use tokio::time::{Instant, timeout_at};
 
@@ -111,12 +110,8 @@ impl Cluster {
         let histories = self.peers.fence.histories();
         let missing = histories.missing();
         // A node that has just received its snapshot has not reported its gaps yet, and must not count as having the
-        // history. Only release 0.1.0 never reports them.
-        let all_report = self.ledger(|ledger| ledger.supports(Feature::HistoryReports));
-        let others: Vec<NodeId> = others
-            .into_iter()
-            .filter(|other| !all_report || missing.contains_key(other))
-            .collect();
+        // history.
+        let others: Vec<NodeId> = others.into_iter().filter(|other| missing.contains_key(other)).collect();
         if histories.have_more(&[node], &others) {
             return Err(StopRisk::LastHistory);
         }

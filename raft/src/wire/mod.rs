@@ -1,9 +1,8 @@
 //! The messages between peers. On each connection, requests and replies strictly alternate.
 //!
 //! These messages are not stored, but nodes of two releases exchange them during an upgrade. Add new requests at the
-//! end, and send them only to peers that support them. Do not add fields to messages, except at the end of [`Hello`],
-//! [`JoinRequest`] and [`Reply`], where release 0.1.0 ignores extra fields. A breaking change must increase
-//! [`PROTOCOL`].
+//! end, and send them only to peers that support them. Add fields only at the end of [`Hello`], [`JoinRequest`] and
+//! [`Reply`], where a node ignores what it does not know. A breaking change must increase [`PROTOCOL`].
 
 mod consensus;
 
@@ -12,7 +11,8 @@ use std::ops::Range;
 
 use ledger::command::Proposal;
 use ledger::id::{ClusterId, JoinTokenId, NodeId};
-use ledger::outcome::Applied;
+use ledger::outcome::{Allowance, Applied, Outcome};
+use ledger::seat::SessionTerms;
 use openraft::raft::{
     AppendEntriesRequest, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteResponse,
 };
@@ -41,7 +41,7 @@ pub(crate) struct Hello {
     pub to: NodeId,
     /// The newest cluster version that the sender supports.
     pub supports: SupportedVersion,
-    /// The sender's epoch and run; `None` from the first release.
+    /// The sender's epoch and run. A node that sends none is too old, and is told so.
     #[serde(deserialize_with = "if_present")]
     pub greeting: Option<Greeting>,
     /// The sender's configured address, once its peer port is open.
@@ -95,21 +95,32 @@ pub(crate) enum Request {
 pub(crate) struct Reply {
     /// The replier's wall clock, milliseconds since 1970.
     pub wall_ms: u64,
-    pub answer: Answer,
-    /// Whether the wall clock is synchronised.
-    pub synchronised: Synchronised,
+    answer: Answer,
+    /// Whether the wall clock is synchronised with a time service. Nodes check this only if the clock is far ahead of
+    /// the cluster clock, and send `false` otherwise.
+    #[serde(deserialize_with = "if_present")]
+    pub is_synchronised: bool,
+    /// The terms of the sessions that the answer grants, in order. A node of 0.5.0 sends none.
+    #[serde(deserialize_with = "if_present")]
+    terms: Vec<Option<SessionTerms>>,
 }
 
-/// Whether a node's wall clock is synchronised with a time service. Nodes check this only if the clock is far ahead of the
-/// cluster clock, and send `false` otherwise.
-///
-/// It is the last member of its message. The first release does not send it, which is read as `false`.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
-pub(crate) struct Synchronised(pub bool);
+impl Reply {
+    pub(crate) fn new(wall_ms: u64, is_synchronised: bool, mut answer: Answer) -> Self {
+        let terms = answer.grants().map(|allowance| allowance.terms.take()).collect();
+        Self {
+            wall_ms,
+            answer,
+            is_synchronised,
+            terms,
+        }
+    }
 
-impl<'de> Deserialize<'de> for Synchronised {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        if_present(from).map(Self)
+    pub(crate) fn into_answer(mut self) -> Answer {
+        for (allowance, terms) in self.answer.grants().zip(self.terms) {
+            allowance.terms = terms;
+        }
+        self.answer
     }
 }
 
@@ -183,6 +194,19 @@ pub(crate) enum Answer {
     Audit(#[serde(with = "crate::frame::bytes")] Vec<u8>),
     /// The answer to every request on an inquiry's connection.
     Standing(Standing),
+}
+
+impl Answer {
+    fn grants(&mut self) -> impl Iterator<Item = &mut Allowance> {
+        let applied = match self {
+            Self::Proposed(Ok(applied)) => &mut applied[..],
+            _ => &mut [],
+        };
+        applied.iter_mut().filter_map(|applied| match &mut applied.outcome {
+            Outcome::Granted(allowance) => Some(&mut **allowance),
+            _ => None,
+        })
+    }
 }
 
 /// Why a forwarded proposal has no outcome.

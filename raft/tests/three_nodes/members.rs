@@ -71,7 +71,9 @@ async fn a_replacement_gets_a_snapshot_and_the_vote_and_the_old_node_is_rejected
     let cluster = all.cluster(0);
     sell(&cluster, 50).await;
     for holder in 1..=50 {
-        assert!(matches!(acquire(&cluster, holder).await, Outcome::Granted(_)));
+        // Two of the nodes forward the acquire, and get the session's terms from the leader.
+        let outcome = acquire(&all.cluster(usize::from(holder) % 3), holder).await;
+        assert!(matches!(outcome, Outcome::Granted(allowance) if allowance.terms.is_some()));
     }
     let dead = all.identities[2].node;
     all.kill(2);

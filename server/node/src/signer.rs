@@ -443,6 +443,7 @@ mod tests {
             seats: 10,
             in_use: 3,
             entitlements: Arc::new([("gpu".into(), Entitlement::Granted)].into()),
+            terms: None,
         }
     }
 

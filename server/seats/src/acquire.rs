@@ -1,5 +1,7 @@
 //! Acquires a seat.
 
+use std::borrow::Cow;
+
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
@@ -34,7 +36,7 @@ use crate::state::SeatsApi;
 use crate::user::user_of;
 use crate::wait::{Queued, ending_ticket};
 use crate::wants::Address;
-use crate::{Seat, check_certificate_at, expired_with_grant, seat};
+use crate::{Seat, check_certificate_at, expired_with_grant, seat, terms_of};
 
 /// A session, or a permit if the client supports permits.
 #[derive(Debug, Serialize, ToSchema)]
@@ -273,12 +275,18 @@ impl<'a> Attempt<'a> {
         let (api, session) = (self.api, &self.call.session);
         match (&applied.outcome, &self.machine) {
             (Outcome::Granted(allowance), _) => {
-                self.finish_grant(applied).await?;
-                seat(api, self.protocol, session, allowance, (applied.seq, applied.at)).map(Answered::from)
+                let terms = match &allowance.terms {
+                    Some(terms) => Cow::Borrowed(terms),
+                    None => Cow::Owned(self.once_applied(applied, || terms_of(api, allowance)).await?),
+                };
+                self.record_conversion().await;
+                let granted = (&**allowance, &*terms, self.license.owner.clone());
+                seat(api, self.protocol, session, granted, (applied.seq, applied.at)).map(Answered::from)
             }
             (Outcome::Permitted(permitted), Some((asked, _))) => {
-                self.finish_grant(applied).await?;
-                permit(api, permitted, asked, applied.seq, applied.at).map(Answered::from)
+                self.record_conversion().await;
+                let sign = || permit(api, permitted, asked, applied.seq, applied.at);
+                self.once_applied(applied, sign).await?.map(Answered::from)
             }
             (Outcome::Queued(place), _) => Ok(Answered::Queued(Queued::of(session, *place))),
             (Outcome::Rejected(rejection), _) => {
@@ -291,20 +299,18 @@ impl<'a> Attempt<'a> {
         }
     }
 
-    async fn finish_grant(&self, applied: &Applied) -> Result<(), ApiError> {
-        // The response also reads this node's ledger, so wait: a follower can get the outcome before it has applied the
-        // command.
+    /// Runs something that reads this node's ledger. A follower can get an outcome before it has applied the command.
+    async fn once_applied<T>(&self, applied: &Applied, read: impl FnOnce() -> T) -> Result<T, ApiError> {
         self.api.cluster().wait_for_command(applied.seq).await?;
-        if let Some(parts) = &self.reported {
-            self.record_conversion(parts).await;
-        }
-        Ok(())
+        Ok(read())
     }
 
     /// Counts a trial as converted if its computer now uses a license. If that cannot be recorded, the acquire still
     /// succeeds.
-    async fn record_conversion(&self, parts: &Parts) {
-        let api = self.api;
+    async fn record_conversion(&self) {
+        let (api, Some(parts)) = (self.api, &self.reported) else {
+            return;
+        };
         let found = |ledger: &Ledger| Conversion::of(ledger, self.license.id, |trial| parts.hashed(api, trial));
         if let Some(transaction) = api.cluster().ledger(found)
             && let Err(error) = Box::pin(api.worker().commit(transaction)).await

@@ -22,7 +22,7 @@ use crate::after_recovery::soften;
 use crate::headers::Protocol;
 use crate::measured::{CallKind, Measured};
 use crate::state::SeatsApi;
-use crate::{Extras, check_certificate, sign};
+use crate::{check_certificate, sign, terms_of};
 
 /// The maximum body size of this call.
 const BODY_BYTES_MAX: usize = 1024 * 1024;
@@ -160,7 +160,7 @@ fn kept(api: &Api, protocol: Protocol, allowance: &Allowance, token: Option<Seq>
                 .cluster()
                 .ledger(|ledger| ledger.fits_small_token(allowance.license));
             let protocol = if is_small { protocol } else { Protocol::Second };
-            sign(api, protocol, allowance, &Extras::of(api, allowance), (seq, at))
+            sign(api, protocol, allowance, &terms_of(api, allowance), (seq, at))
         })
         .transpose()?;
     api.metrics().heartbeat("renewed");

@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::response::Response;
+use ledger::Ledger;
 use ledger::id::SessionNo;
 use ledger::outcome::Kind;
 use serde::Deserialize;
@@ -20,7 +21,7 @@ use crate::measured::{CallKind, Measured};
 use crate::refusal::refused;
 use crate::response::respond;
 use crate::state::SeatsApi;
-use crate::{Seat, check_certificate, expired_with_grant, find_own_session, seat};
+use crate::{Owner, Seat, check_certificate, expired_with_grant, find_own_session, seat};
 
 /// A session, identified by its secret id.
 #[derive(Deserialize, ToSchema)]
@@ -79,7 +80,22 @@ pub(crate) async fn renew(
 ) -> Result<Seat, ApiError> {
     let mut beats = api.heartbeat(vec![session]).await?;
     match beats.answers.pop() {
-        Some(Ok(allowance)) => seat(api, protocol, secret, &allowance, (beats.seq, beats.at)),
+        Some(Ok(allowance)) => {
+            let read = |ledger: &Ledger| {
+                (
+                    ledger.session_terms(&allowance),
+                    Owner::of_id(ledger, allowance.license),
+                )
+            };
+            let (terms, owner) = api.cluster().ledger(read);
+            seat(
+                api,
+                protocol,
+                secret,
+                (&allowance, &terms, owner),
+                (beats.seq, beats.at),
+            )
+        }
         Some(Err(rejection)) => Err(expired_with_grant(api, &rejection, beats.at).unwrap_or_else(|| {
             refused(api, rejection, |ledger| {
                 let live = ledger.session(session).map(|live| live.license);

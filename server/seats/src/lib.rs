@@ -39,11 +39,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ledger::Ledger;
-use ledger::catalogue::{Dates, License, OfflineMode};
-use ledger::id::{Seq, SessionNo};
+use ledger::catalogue::{License, OfflineMode};
+use ledger::id::{LicenseId, Seq, SessionNo};
 use ledger::outcome::{Allowance, Rejection};
-use ledger::seat::SessionState;
-use ledger::sharing::Counts;
+use ledger::seat::{SessionState, SessionTerms};
 use ledger::time::{At, Span};
 use serde::Serialize;
 use trust::{SessionUse, SignError};
@@ -166,7 +165,7 @@ pub(crate) struct LicenseEnd {
 }
 
 /// The licensee and the key hint, for display in an application. Both are `null` for a trial.
-#[derive(Debug, Default, Serialize, ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, ToSchema)]
 pub(crate) struct Owner {
     /// The customer's name, unless that is an e-mail address.
     #[schema(value_type = Option<String>)]
@@ -177,6 +176,12 @@ pub(crate) struct Owner {
 }
 
 impl Owner {
+    fn of_id(ledger: &Ledger, license: LicenseId) -> Self {
+        ledger
+            .license(license)
+            .map_or_default(|license| Self::of(ledger, license))
+    }
+
     fn of(ledger: &Ledger, license: &License) -> Self {
         if ledger
             .activation_terms(license.plan)
@@ -201,13 +206,12 @@ fn seat(
     api: &Api,
     protocol: Protocol,
     secret: &SessionId,
-    allowance: &Allowance,
+    (allowance, terms, owner): (&Allowance, &SessionTerms, Owner),
     (seq, at): (Seq, At),
 ) -> Result<Seat, ApiError> {
-    let extras = Extras::of(api, allowance);
-    let signed = sign(api, protocol, allowance, &extras, (seq, at))?;
+    let signed = sign(api, protocol, allowance, terms, (seq, at))?;
     // A trial's key is public, so report only the caller's own seat instead of the license's real counts.
-    let (limit, in_use) = if extras.is_trial {
+    let (limit, in_use) = if terms.is_trial {
         (1, 1)
     } else {
         (allowance.seats, allowance.in_use)
@@ -230,8 +234,8 @@ fn seat(
             until: Timestamp(signed.grace_until),
         },
         seats: SeatsInUse { limit, in_use },
-        units: CountsBody(extras.units),
-        meters: extras.meters,
+        units: CountsBody(terms.units.clone()),
+        meters: meters::shown(&terms.meters),
         entitlements: EntitlementsBody(Arc::clone(&allowance.entitlements)),
         plan: PlanName {
             code: Arc::clone(&allowance.plan),
@@ -240,58 +244,15 @@ fn seat(
         license: LicenseEnd {
             id: Id(allowance.license),
             expires_at: allowance.license_until.map(Timestamp),
-            owner: extras.owner,
+            owner,
         },
         server_time: Timestamp(at),
     })
 }
 
-/// The data for a token and its response that the allowance does not contain.
-#[derive(Default)]
-struct Extras {
-    dates: Dates,
-    /// The units that the session holds.
-    units: Counts,
-    meters: BTreeMap<String, SeatMeter>,
-    usage: SessionUse,
-    owner: Owner,
-    is_trial: bool,
-}
-
-impl Extras {
-    /// Reads the extras from this node's ledger, which must already have applied the session's grant.
-    fn of(api: &Api, allowance: &Allowance) -> Self {
-        api.cluster().ledger(|ledger| {
-            let license = ledger.license(allowance.license);
-            let settings = license.map(|license| ledger.plan_settings(license.plan));
-            let mut extras = Self {
-                // Every trial has an end, so a license without one needs no lookup.
-                is_trial: allowance.license_until.is_some() && ledger.is_trial(allowance.license),
-                dates: ledger.dates(allowance.license),
-                owner: license.map_or_default(|license| Owner::of(ledger, license)),
-                ..Self::default()
-            };
-            if let Some(demand) = ledger.holding(allowance.session).map(|holding| &holding.demand) {
-                let named = demand.named.iter().map(|(name, count)| (name.to_string(), *count));
-                (extras.usage.named, extras.usage.adds_up) = (named.collect(), demand.adds_up());
-                extras.units = demand.units();
-            }
-            if settings.is_some_and(|settings| !settings.meters.is_empty()) {
-                (extras.meters, extras.usage.unlimited_meters) = meters::of(ledger, allowance.license);
-            }
-            // Check the session's own terms too, because the plan may have changed since the session began.
-            extras.usage.starts_offline = settings.is_some_and(|settings| settings.offline_start)
-                && allowance.offline == OfflineMode::Lenient
-                && extras.units.is_empty()
-                && ledger.loan(allowance.session).is_none();
-            extras
-        })
-    }
-
-    fn need_large_token(&self) -> bool {
-        let has_dates = self.dates.updates_until.is_some() || self.dates.late > Span::default();
-        has_dates || !self.units.is_empty() || self.usage.starts_offline || !self.usage.unlimited_meters.is_empty()
-    }
+/// The terms of a session that has just been renewed or lent. An acquire's outcome has them already.
+fn terms_of(api: &Api, allowance: &Allowance) -> SessionTerms {
+    api.cluster().ledger(|ledger| ledger.session_terms(allowance))
 }
 
 /// Signs a session token. The small token is used unless the session needs the larger one, so that a client can share
@@ -300,15 +261,28 @@ fn sign(
     api: &Api,
     protocol: Protocol,
     allowance: &Allowance,
-    extras: &Extras,
+    terms: &SessionTerms,
     (seq, at): (Seq, At),
 ) -> Result<Signed, ApiError> {
     let takes_large = protocol == Protocol::Second;
+    let usage = SessionUse {
+        named: terms
+            .named
+            .iter()
+            .map(|(name, count)| (name.to_string(), *count))
+            .collect(),
+        adds_up: terms.adds_up,
+        starts_offline: terms.starts_offline,
+        unlimited_meters: meters::unlimited(&terms.meters),
+    };
+    let has_dates = terms.dates.updates_until.is_some() || terms.dates.late > Span::default();
+    let needs_large =
+        has_dates || !terms.units.is_empty() || usage.starts_offline || !usage.unlimited_meters.is_empty();
     let large = || {
         api.signer()
-            .sign_2(allowance, extras.dates.updates_until, &extras.usage, seq, at)
+            .sign_2(allowance, terms.dates.updates_until, &usage, seq, at)
     };
-    let signed = if takes_large && extras.need_large_token() {
+    let signed = if takes_large && needs_large {
         large()
     } else {
         match api.signer().sign(allowance, seq, at) {

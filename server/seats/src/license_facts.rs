@@ -14,13 +14,14 @@ use usher_api::http::problem::ApiError;
 use crate::activations::hardware::Reported;
 use crate::headers::{ClientHeaders, Protocol};
 use crate::refusal::lists_machines;
-use crate::signing_time;
+use crate::{Owner, signing_time};
 
 #[allow(clippy::struct_excessive_bools, reason = "independent facts about one license")]
 pub(crate) struct LicenseFacts {
     pub(crate) id: LicenseId,
     /// The cluster clock at the time of the read.
     pub(crate) at: At,
+    pub(crate) owner: Owner,
     /// The product's code and name.
     product: Option<(Arc<str>, Arc<str>)>,
     has_activations: bool,
@@ -38,6 +39,7 @@ impl LicenseFacts {
         Self {
             id: license.id,
             at: signing_time(api, ledger),
+            owner: Owner::of(ledger, license),
             product: product.map(|product| (Arc::clone(&product.code), Arc::clone(&product.name))),
             has_activations: activations.is_some(),
             is_trial: activations.is_some_and(|terms| terms.trial.is_some()),

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ledger::Ledger;
-use ledger::id::LicenseId;
+use ledger::seat::SessionMeters;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -14,12 +13,16 @@ pub(crate) struct SeatMeter {
     offline: u64,
 }
 
-/// Returns the meters for the answer, and the names of the unlimited ones for the token.
-pub(crate) fn of(ledger: &Ledger, license: LicenseId) -> (BTreeMap<String, SeatMeter>, Vec<String>) {
-    let (mut all, mut unlimited) = (BTreeMap::new(), Vec::new());
-    for (name, meter) in ledger.meters_of(license) {
-        all.insert(name.to_string(), SeatMeter { offline: meter.offline });
-        unlimited.extend(meter.allowance.is_none().then(|| name.to_string()));
-    }
-    (all, unlimited)
+/// The meters for the answer.
+pub(crate) fn shown(meters: &SessionMeters) -> BTreeMap<String, SeatMeter> {
+    let shown = meters
+        .iter()
+        .map(|(name, it)| (name.to_string(), SeatMeter { offline: it.offline }));
+    shown.collect()
+}
+
+/// The names of the unlimited meters, for the token.
+pub(crate) fn unlimited(meters: &SessionMeters) -> Vec<String> {
+    let unlimited = meters.iter().filter(|(_, meter)| meter.is_unlimited);
+    unlimited.map(|(name, _)| name.to_string()).collect()
 }

@@ -15,7 +15,6 @@ use anyhow::{Context, Result, ensure};
 use futures::future::LocalBoxFuture;
 use hyper::Method;
 use ledger::time::At;
-use ledger::version::ClusterVersion;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -39,7 +38,7 @@ pub fn years(seed: u64, loud: bool) -> Outcome {
     stage::seeded(seed, loud, |world| {
         let (sim, machines) = stage::build(seed, world, &NODES.map(str::to_owned))?;
         // A cluster of version 1 cannot be a site.
-        let is_site = seed.is_multiple_of(2) && stage::founded_at(seed) > ClusterVersion::V1;
+        let is_site = seed.is_multiple_of(2);
         let mut life = Life::new(Drill::new(sim, world, machines), is_site)?;
         let broken = life.play().err().map(|error| format!("{error:#}"));
         Ok((Vec::from_iter(broken), stage::end(world, &life.drill.machines)))

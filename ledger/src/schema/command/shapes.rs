@@ -1,8 +1,9 @@
 //! Converts between the old and new shapes of commands. The commands for a plan, a license, a grant, a loan and an
 //! acquire each have a current shape with a list of settings or details. Logs still contain their older shapes.
 //!
-//! Senders and rules use only the current shape. Before a command is proposed, it is converted to the oldest shape that
-//! can express it, so that a cluster with older nodes can apply it. `dispatch` converts it back.
+//! Senders build the current shape, and `into` makes it the oldest command that can express it. That is what cluster
+//! version 5 logs, and what the audit log shows at every version. From version 6, the log has only current shapes.
+//! Rules see only those: `dispatch` converts the others.
 
 use std::collections::BTreeMap;
 
@@ -196,7 +197,69 @@ impl Acquirer {
     }
 }
 
+impl LicenseChange {
+    fn into_current_shape(self) -> Self {
+        let put: PutLicense = match self {
+            Self::Create(create) => Write::Create(create).into(),
+            Self::Update(update) => Write::Update(update).into(),
+            Self::Set(set) => (&*set).into(),
+            Self::Put(_) | Self::Act { .. } => return self,
+        };
+        Self::Put(Box::new(put))
+    }
+}
+
 impl Command {
+    /// The same operation in the shape that the log has from cluster version 6.
+    #[must_use]
+    pub fn into_current_shape(self) -> Self {
+        let plan = |put: PutPlan| Self::PutPlan(Box::new(put));
+        let license = |put: PutLicense| Self::PutLicense(Box::new(put));
+        let grant = |put: PutGrant| Self::PutGrant(Box::new(put));
+        let loan = |borrow, details| Self::PutLoan(Box::new(PutLoan { borrow, details }));
+        let acquire = |who| {
+            let details = Vec::new();
+            Self::AcquireWith(Box::new(AcquireWith { who, details }))
+        };
+        match self {
+            Self::CreatePlan(create) => plan(Write::Create(create).into()),
+            Self::UpdatePlan(update) => plan(Write::Update(update).into()),
+            Self::SetPlan(set) => plan((&*set).into()),
+            Self::SetPlanUnits(set) => plan((&*set).into()),
+            Self::CreateLicense(create) => license(Write::Create(create).into()),
+            Self::UpdateLicense(update) => license(Write::Update(update).into()),
+            Self::SetLicense(set) => license((&*set).into()),
+            Self::InstallGrant(old) => grant((&old).into()),
+            Self::InstallGrantWith(old) => grant((&*old).into()),
+            Self::InstallGrantWithUnits(old) => grant((&*old).into()),
+            Self::Borrow(borrow) => loan(*borrow, Vec::new()),
+            Self::BorrowWith(with) => {
+                let BorrowWith { borrow, named, facts } = *with;
+                loan(borrow, vec![Detail::Use(named), Detail::Facts(Box::new(facts))])
+            }
+            Self::Acquire(ask) => acquire(Acquirer::Machine(ask)),
+            Self::AcquireByUser(by_user) => acquire(Acquirer::User(by_user)),
+            Self::AcquireByAddress(by_address) => acquire(Acquirer::Address(by_address)),
+            Self::WriteDocuments(mut write) => {
+                write.license = write.license.map(LicenseChange::into_current_shape);
+                Self::WriteDocuments(write)
+            }
+            current => current,
+        }
+    }
+
+    /// The oldest command that can express this one, if this is the current shape of an operation.
+    pub(crate) fn oldest_shape(&self) -> Option<Self> {
+        match self {
+            Self::PutPlan(put) => Some((**put).clone().into()),
+            Self::PutLicense(put) => Some((**put).clone().into()),
+            Self::PutGrant(put) => Some((**put).clone().into()),
+            Self::PutLoan(put) => Some((**put).clone().into()),
+            Self::AcquireWith(with) if with.details.is_empty() => Some(with.who.clone().with(Vec::new())),
+            _ => None,
+        }
+    }
+
     /// The request, if the command is an acquire or a loan.
     pub(crate) fn seat_request(&self) -> Option<SeatRequest<'_>> {
         match self {

@@ -63,6 +63,7 @@ macro_rules! tables {
             49 "meter_accounts" MeterAccounts since V5: meter::MeterAccount(license: LicenseId, id: MeterId) in meters.accounts;
             50 "top_ups" TopUps since V5: meter::TopUp(license: LicenseId, id: TopUpId) in meters.top_ups;
             51 "holds" Holds since V5: meter::Hold(id: HoldId) in meters.holds;
+            52 "explanations" Explanations since V6: answer::Explanation(request: RequestId) in answers.explanations, sum unhashed;
         }
     };
 }

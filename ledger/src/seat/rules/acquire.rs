@@ -32,6 +32,14 @@ pub(crate) enum Admitted {
 impl Ledger {
     /// Grants or lends a seat. A repeated request gets the session that it was granted before.
     pub(crate) fn request_seat(&mut self, actor: Actor, request: &SeatRequest<'_>) -> Result<Outcome, Rejection> {
+        let mut outcome = self.decide_seat(actor, request)?;
+        if let Outcome::Granted(allowance) = &mut outcome {
+            allowance.terms = Some(self.session_terms(allowance));
+        }
+        Ok(outcome)
+    }
+
+    fn decide_seat(&mut self, actor: Actor, request: &SeatRequest<'_>) -> Result<Outcome, Rejection> {
         self.check_request(request)?;
         let in_use = self.settle_for(request);
         if let Some(no) = self.repeated(request)? {

@@ -24,9 +24,8 @@ impl Ledger {
             return Preview::Undecided;
         };
         match self.stored_result(proposal) {
-            Some(Ok(Outcome::Rejected(rejection))) => Preview::Refusal(rejection.clone()),
+            Some(Ok(Outcome::Rejected(rejection)) | Err(rejection)) => Preview::Refusal(rejection),
             Some(Ok(_)) => Preview::Undecided,
-            Some(Err(rejection)) => Preview::Refusal(rejection),
             None => self.preview_new(&request).unwrap_or_else(Preview::Refusal),
         }
     }

@@ -122,5 +122,6 @@ pub(crate) fn allowance(
         seats: terms.seats(),
         in_use,
         entitlements: Arc::clone(terms.entitlements),
+        terms: None,
     })
 }

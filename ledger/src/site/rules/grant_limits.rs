@@ -30,6 +30,8 @@ impl Ledger {
     /// Rejects a change of the catalogue that would exceed the grant.
     pub fn check_grant(&self, command: &Command) -> Checked {
         let Some(site) = self.site() else { return Ok(()) };
+        let narrowest = self.narrowest_shape(command);
+        let command = narrowest.as_ref().unwrap_or(command);
         match command.at_site() {
             AtSite::Allowed => Ok(()),
             AtSite::WithinGrant => self.check_within_grant(site, command),

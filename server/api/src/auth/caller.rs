@@ -272,7 +272,7 @@ impl Caller {
     /// The result of an earlier attempt of this call, if the ledger still has it.
     pub fn stored_outcome(&self, api: &Api, content: &[u8]) -> Option<Outcome> {
         let request = self.request(api, content);
-        api.cluster().ledger(|ledger| ledger.stored_outcome(request).cloned())
+        api.cluster().ledger(|ledger| ledger.stored_outcome(request))
     }
 
     /// Builds a proposal for a call that makes many changes. The proposal gets a random request id, so the handler

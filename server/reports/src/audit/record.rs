@@ -273,7 +273,7 @@ impl Record {
                 license: license.map(|id| id.to_string()),
                 holder: holder.map(|id| id.to_string()),
                 code: Some(rejection.code()),
-                reason: Some(rejection.to_string()),
+                reason: Some(reason_of(&rejection)),
                 refused: license.map(|license| (license, rejection)),
                 ..self
             },
@@ -463,4 +463,15 @@ fn user_token(allow: &AllowUserToken) -> String {
         }
     }
     text
+}
+
+/// Why a command was refused. From cluster version 6, the record has no explanation: only the caller got it.
+fn reason_of(rejection: &Rejection) -> String {
+    match rejection {
+        Rejection::InvalidField { field, problem } if problem.is_empty() => {
+            format!("{field}: the value is not allowed")
+        }
+        Rejection::NotAllowed { problem } if problem.is_empty() => "the current state does not allow it".to_owned(),
+        other => other.to_string(),
+    }
 }

@@ -65,18 +65,23 @@ pub(crate) fn permit(api: &Api, permitted: &Permitted, asked: &Asked, seq: Seq, 
     let until = endless
         .is_none()
         .then(|| signs_until.min(permitted.until.unwrap_or(At::MAX)));
-    let (meters, unlimited_meters) = api.cluster().ledger(|ledger| meters::of(ledger, permitted.license));
+    let (meters, renewal_url, owner) = api.cluster().ledger(|ledger| {
+        let (license, product) = (permitted.license, ledger.product_by_code(&permitted.product));
+        let own = product.and_then(|product| product.renewal_url.as_deref());
+        let renewal_url = own.map(str::to_owned).or_else(|| portal_url(ledger, license));
+        (
+            ledger.session_meters(license),
+            renewal_url,
+            Owner::of_id(ledger, license),
+        )
+    });
     let signed = claims(api, permitted, asked, (seq, at), until).and_then(|claims| {
         let claims = PermitClaims {
-            unlimited_meters,
+            unlimited_meters: meters::unlimited(&meters),
             ..claims
         };
         api.signer()
             .sign_permit(&claims, endless.as_ref().map(|endless| &endless.claims))
-    });
-    let renewal_url = api.cluster().ledger(|ledger| {
-        let own = ledger.product_by_code(&permitted.product)?.renewal_url.as_deref();
-        own.map(str::to_owned).or_else(|| portal_url(ledger, permitted.license))
     });
     Ok(Permit {
         signed: signed.map_err(|error| unsigned(api, at, &error))?,
@@ -89,16 +94,13 @@ pub(crate) fn permit(api: &Api, permitted: &Permitted, asked: &Asked, seq: Seq, 
         license: LicenseEnd {
             id: Id(permitted.license),
             expires_at: permitted.ends_at.map(Timestamp),
-            owner: api.cluster().ledger(|ledger| {
-                let license = ledger.license(permitted.license);
-                license.map_or_default(|license| Owner::of(ledger, license))
-            }),
+            owner,
         },
         seats: (!permitted.is_trial).then_some(SeatsInUse {
             limit: permitted.seats,
             in_use: permitted.in_use,
         }),
-        meters,
+        meters: meters::shown(&meters),
         renewal_url,
         server_time: Timestamp(at),
     })

@@ -34,7 +34,7 @@ use utoipa::ToSchema;
 use super::list::Loan;
 use crate::codes::MachineRequest;
 use crate::headers::Protocol;
-use crate::{Extras, check_certificate, sign};
+use crate::{check_certificate, sign, terms_of};
 use usher_api::http::activation_refusals::client_too_old;
 
 /// A request to borrow a seat.
@@ -242,8 +242,8 @@ fn too_long(ledger: &Ledger, license: LicenseId, signs_until: At) -> String {
 /// Builds the token file. It has those members of an acquire's response that clients and `usher verify` read.
 fn file(api: &Api, protocol: Protocol, allowance: &Allowance) -> Result<String, ApiError> {
     let (seq, at) = api.cluster().ledger(|ledger| (ledger.seq(), ledger.at()));
-    let extras = Extras::of(api, allowance);
-    let signed = sign(api, protocol, allowance, &extras, (seq, at.min(allowance.token_until)))?;
+    let terms = terms_of(api, allowance);
+    let signed = sign(api, protocol, allowance, &terms, (seq, at.min(allowance.token_until)))?;
     let mut file = json!({
         "signed_token": signed.token,
         "chain": api.signer().chain(),
@@ -251,8 +251,8 @@ fn file(api: &Api, protocol: Protocol, allowance: &Allowance) -> Result<String, 
         "plan": {"code": allowance.plan, "name": allowance.plan_name},
         "license": {"id": allowance.license.to_string(), "expires_at": allowance.license_until.map(Timestamp)},
     });
-    if !extras.units.is_empty() {
-        file["units"] = json!(CountsBody(extras.units));
+    if !terms.units.is_empty() {
+        file["units"] = json!(CountsBody(terms.units));
     }
     Ok(format!("{file:#}\n"))
 }
