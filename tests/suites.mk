@@ -86,11 +86,11 @@ moving: network-namespace debian/libreoffice $(KIT) server ## Import what a real
 compat: $(KIT) server ## Check that this build keeps the surface and the data of every release
 	$(PYTEST) tests/compat $(CHOSEN)
 
-upgrade: network-namespace $(KIT) server ## Upgrade a cluster from each release to this build under load, and back: QUICK=1 for one way
+upgrade: network-namespace $(KIT) server ## Upgrade a cluster from 0.5.0 under load and back, and from each older release with a stop
 	tests/upgrade/build-release.sh $(RELEASES)
-	for release in $(RELEASES); do \
-		RELEASED=$(TARGET)/released/$$release/usher $(PYTEST) tests/upgrade -k $(if $(QUICK),one_way,back_and_forth); done
-	RELEASED=$(FIRST_RELEASE) $(PYTEST) $(SEALING_WITH_FIRST_RELEASE)
+	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/upgrade -k back_and_forth
+	for release in $(filter-out $(lastword $(RELEASES)),$(RELEASES)); do \
+		RELEASED=$(TARGET)/released/$$release/usher $(PYTEST) tests/upgrade -k stopped_cluster; done
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/sites --numprocesses 2 -m old_release
 
 # Builds the last release. Status 3 means that the clone does not have the commit.
@@ -98,7 +98,7 @@ released:
 	@tests/upgrade/build-release.sh $(lastword $(RELEASES)) || [ $$? = 3 ]
 
 upgrade-quick: released $(KIT) server
-	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/upgrade -k one_way
+	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/upgrade -k 'not back_and_forth and not stopped_cluster'
 
 drill: network-namespace $(KIT) server ## Delete the data of three nodes under load, and restore it from a scheduled backup
 	$(PYTEST) tests/backup/test_drill.py

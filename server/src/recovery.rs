@@ -6,6 +6,7 @@ use anyhow::{Result, ensure};
 use ledger::cluster::{Epoch, EpochCause, FirstNode, Node};
 use ledger::id::EpochId;
 use ledger::time::At;
+use ledger::version::ClusterVersion;
 use raft::platform::Platform;
 use raft::{Exclusion, Identity, NewEpoch, STEP_UNPROVEN_MAX, StoppedNode};
 use storage::marker_files;
@@ -55,6 +56,8 @@ pub struct Recovery {
 pub struct Plan {
     /// The number of the new epoch: one more than the highest epoch that the node has seen.
     pub epoch: u16,
+    /// The version of the node's data. A recovery raises an older one to the oldest that is served.
+    pub cluster_version: ClusterVersion,
     /// The index of the node's last entry.
     pub last_entry: u64,
     /// The time of the node's last entry. Later changes are lost.
@@ -87,6 +90,7 @@ impl Recovery {
         let seen = self.stopped.seen_epoch().unwrap_or(0);
         self.stopped.ledger(|ledger| Plan {
             epoch: ledger.seq().epoch().max(seen).saturating_add(1),
+            cluster_version: ledger.cluster_version(),
             last_entry: self.stopped.last_entry(),
             last_entry_at: ledger.at(),
             audit_missing: self.stopped.audit_missing(),

@@ -177,7 +177,7 @@ fn backup_of_an_old_cluster_version_restored_as_a_copy_gets_its_own_id_and_signi
         .usher(&format!("backup restore backups --key-file key --copy -o json {flags}"))
         .expect_code(0)
         .json();
-    assert_eq!(copy["backup"]["cluster_version"], 1);
+    assert_eq!(copy["backup"]["cluster_version"], 5);
     assert_ne!(copy["cluster"], copy["backup"]["cluster"]);
     let _server = Process(
         command(&format!("server {flags}"))

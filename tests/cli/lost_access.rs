@@ -79,7 +79,7 @@ fn token_recover_on_a_sealed_node_works_once_it_is_unsealed() {
 }
 
 #[test]
-fn token_recover_works_on_data_of_the_first_release_without_an_upgrade() {
+fn token_recover_works_on_data_of_the_first_release() {
     let mut node = Node::new();
     crate::upgrade::unpack_released_data(std::path::Path::new(&node.data()).parent().unwrap());
     node.serve(&format!("server {} --set upgrade.finish=manual", node.listening()));
@@ -87,5 +87,5 @@ fn token_recover_works_on_data_of_the_first_release_without_an_upgrade() {
     let ca = usher(&format!("key ca --data {}", node.data())).expect_code(0).out;
     fs::write(format!("{}/cluster-ca.pem", node.data()), ca).unwrap();
     let status = node.ask("status -o json", token["token"].as_str().unwrap()).json();
-    assert_eq!(status["cluster"]["cluster_version"], 1, "{status}");
+    assert_eq!(status["cluster"]["cluster_version"], 5, "{status}");
 }

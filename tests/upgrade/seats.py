@@ -16,7 +16,6 @@ PASSING = 3
 COMPUTERS = 3
 # Only one of these jobs fits at a time, so the others wait.
 JOBS, CORES, JOB_SECONDS = 3, 8, 0.3
-ACTIVATIONS_AND_UNITS_SINCE = 3
 
 
 class Seats:
@@ -33,9 +32,8 @@ class Seats:
         self._passing = {"seats": Passing(applications, self._license["license_key"], names[HELD:])}
         self._activations: dict[Seat, str | None] = {}
         self._positions: list[int] = []
-        if cluster.must("GET", "/cluster").get("cluster_version", 1) >= ACTIVATIONS_AND_UNITS_SINCE:
-            self._add_computers()
-            self._add_jobs()
+        self._add_computers()
+        self._add_jobs()
 
     def _sell(self, plan: str, **terms: object) -> Json:
         self._cluster.must("POST", "/plans", {"product": "load", "code": plan, "name": plan, **terms})
@@ -84,7 +82,6 @@ class Seats:
     def report(self) -> None:
         """Prints how many applications, computers and jobs ran. Fails if a part of the load did nothing."""
         counts = {name: sum(passing.passed.values()) for name, passing in self._passing.items()}
-        if "jobs" in counts:
-            counts["places in the queue"] = len(self._positions)
+        counts["places in the queue"] = len(self._positions)
         print("came and went:", ", ".join(f"{count} {name}" for name, count in counts.items()))
         expect(all(counts.values()), "each part of the load ran", counts)

@@ -1,8 +1,8 @@
 """A cluster is upgraded from the release RELEASED to this build, node by node, under load.
 
-With the Python SDK, twenty applications hold a seat and three acquire and release seats the whole time. If the release
-has them, computers are also activated and jobs wait for cores. After each step every kind of refusal is caused, and all
-nodes must run, vote and agree on the audit. No application may lose its seat or see an error.
+With the Python SDK, twenty applications hold a seat and three acquire and release seats the whole time. Computers are
+activated too, and jobs wait for cores. After each step every kind of refusal is caused, and all nodes must run, vote and
+agree on the audit. No application may lose its seat or see an error.
 """
 
 from __future__ import annotations
@@ -15,11 +15,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from compat.releases import RELEASES
 from usher_kit import Cluster, Failed, Member, expect, try_command, until
 from usher_kit.applications import Applications
 
-from .moves import Moved
+from .files import files
 from .refusals import Refusals
 from .seats import Seats
 
@@ -128,10 +127,6 @@ class Upgrade:
         cluster, node = self._cluster, self._cluster.nodes[0]
         cluster.let_lead(cluster.nodes[1])
         held = cluster.must("GET", "/cluster/upgrade")
-        if held["target_version"] == data_format_of(released):
-            expect(held["finished"], f"nothing is left to finish: {held}")
-            self.check("the release has the same data format, so a return to it stays possible")
-            return
         expect(held["held_by"] == [node.name] and held["finishes_at"] is None, f"the upgrade is held back: {held}")
         target, restarted = held["target_version"], time.monotonic()
         node.restart("upgrade.wait_seconds=2", usher=usher)
@@ -139,27 +134,16 @@ class Upgrade:
         expect(time.monotonic() - restarted >= 2, "the leader waits for the node that started last")
         until(lambda: cluster.seen_by(node).get("cluster_version") == target, f"{node.name} follows")
         node.stop()
-        before = files(node.data)
+        before = files(node.data, but="LOCK")
         refused = try_command(released, "server", "--config", node.config)
         if refused.returncode == 0 or f"format {target}" not in refused.stderr + refused.stdout:
             raise Failed(f"the release does not name the newer format: {refused.returncode}\n{refused.stderr}")
-        after = files(node.data)
+        after = files(node.data, but="LOCK")
         changed = sorted(name for name in before | after if before.get(name) != after.get(name))
         if changed:
             raise Failed(f"the release changed data of a newer format: {', '.join(changed)}")
         node.start()
         self.check("the upgrade was finished automatically, and the release refuses the data")
-
-
-def data_format_of(released: Path) -> int:
-    """The data format of a release's binary, whose folder is named after its commit."""
-    return next(release.data_format for release in RELEASES if release.commit == released.parent.name)
-
-
-def files(folder: Path) -> dict[str, bytes]:
-    """Returns the contents of all files except LOCK, which changes with each process that opens the directory."""
-    found = [path for path in folder.rglob("*") if path.is_file() and path.name != "LOCK"]
-    return {str(path.relative_to(folder)): path.read_bytes() for path in found}
 
 
 def equal_up_to(node: Member, other: Member) -> int:
@@ -191,9 +175,7 @@ def test_one_way_upgrade_loses_no_seat(binary: Path, released: Path, cluster: Cl
     steps.join_from_snapshot(third, released, source=second)
     cluster.let_lead(first)
     steps.run_on_all(binary, leader_first=False)
-    moved = Moved(cluster)
     steps.finish(binary, released)
-    moved.accept()
 
 
 def test_back_and_forth_upgrade_with_killed_leaders_loses_no_seat(
@@ -208,9 +190,6 @@ def test_back_and_forth_upgrade_with_killed_leaders_loses_no_seat(
     steps.compare_digests(second)
     cluster.let_lead(first)
     steps.run_on_all(binary, leader_first=False)
-    moved = Moved(cluster)
     steps.return_with_copied_history(released)
-    moved.check()
     steps.run_on_all(binary, leader_first=False)
     steps.finish(binary, released)
-    moved.accept()

@@ -1,12 +1,12 @@
-//! The data that the server adds to a node's status report for its peers. Add new fields at the end, and make them
-//! optional, because earlier releases do not send them.
+//! The data that the server adds to a node's status report for its peers. A node ignores fields at the end that it does
+//! not know. Add new ones there, and decode a report that ends before them too.
 
 use futures::future::join_all;
 use ledger::cluster::Node;
 use ledger::id::NodeId;
 use ledger::time::{At, Span};
 use raft::{Cluster, SupportedVersion};
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 use usher_api::ApiConfig;
 use usher_node::acme::PublicCertificates;
 use usher_node::backups::report::{Ahead, Report};
@@ -21,58 +21,37 @@ pub(crate) struct About {
     pub(super) version: String,
     pub(super) certified_until_ms: u64,
     /// The newest cluster version that the node supports.
-    pub(super) supports: SupportedVersion,
+    pub(crate) supports: SupportedVersion,
     /// The time until the node agrees to finish an upgrade automatically; `None` if it never does.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) finishes_in: Option<Span>,
     /// The node's backup report; `None` without backup settings.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) backups: Option<Report>,
     /// The certificates of the signing key.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) chain: Option<Vec<String>>,
     /// The node's seat calls in the last hour.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) last_hour: Option<LastHour>,
     /// Why the node is sealed; `None` if it is not.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) sealed: Option<String>,
     /// Why the keys of an unsealed node are not stored as configured.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) seal_problem: Option<String>,
     /// The node's workers that have panicked recently.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) failing_workers: Option<Vec<WorkerReport>>,
-    #[serde(deserialize_with = "if_sent")]
     pub(crate) memory: Option<MemoryUse>,
     /// Whether the node's files may still contain erased data.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) is_erasing: Option<bool>,
     /// Why the node cannot open its public port.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) port_error: Option<String>,
     /// The paths of private keys on the node that should be moved to another machine.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) private_keys: Option<Vec<String>>,
     /// The node's `[acme]` names and authority, as text.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) acme: Option<String>,
     /// The issue date of the node's cluster certificate.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) certified_from: Option<At>,
     /// When the operator's own TLS certificate for the node's API expires.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) api_certified_until: Option<At>,
     /// Why the node has recently refused a connection.
-    #[serde(deserialize_with = "if_sent")]
     pub(super) refused_connection: Option<String>,
-    #[serde(deserialize_with = "if_sent")]
     pub(super) backups_ahead: Option<Ahead>,
-}
-
-#[allow(clippy::unnecessary_wraps, reason = "serde calls it")]
-fn if_sent<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<Option<T>, D::Error> {
-    Ok(Option::deserialize(from).unwrap_or(None))
 }
 
 impl About {
@@ -129,8 +108,12 @@ pub(crate) fn publish(config: &ApiConfig) {
     });
 }
 
-/// Like [`publish`], for a sealed node. `why` returns the current reason why it is sealed.
-pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl Fn() -> String + Send + Sync + 'static) {
+/// Like [`publish`], for a node that is sealed or migrates its data. `why` returns why it is sealed, if it is.
+pub(crate) fn publish_without_api(
+    cluster: &Cluster,
+    certified_until: At,
+    why: impl Fn() -> Option<String> + Send + Sync + 'static,
+) {
     cluster.tell_about(move |is_erasing| {
         let about = About {
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -140,7 +123,7 @@ pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl F
             backups: None,
             chain: None,
             last_hour: None,
-            sealed: Some(why()),
+            sealed: why(),
             seal_problem: None,
             failing_workers: None,
             memory: None,
@@ -160,7 +143,7 @@ pub(crate) fn publish_sealed(cluster: &Cluster, certified_until: At, why: impl F
 /// A node, and its data if it responded.
 pub(crate) struct Asked {
     pub(crate) id: u64,
-    pub(super) name: String,
+    pub(crate) name: String,
     pub(crate) about: Option<About>,
     pub(crate) disk_free_bytes: Option<u64>,
 }
@@ -196,36 +179,4 @@ pub(crate) async fn unsealed(cluster: &Cluster) -> Vec<NodeId> {
     nodes
         .filter_map(|node| node.about?.sealed.is_none().then_some(NodeId::new(node.id)))
         .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The fields of `About` that release 0.2.0 sends and reads.
-    type Released = (
-        String,
-        u64,
-        SupportedVersion,
-        Option<Span>,
-        Option<Report>,
-        Option<Vec<String>>,
-        Option<LastHour>,
-        Option<String>,
-    );
-
-    #[test]
-    fn status_report_is_compatible_with_release_0_2_in_both_directions() {
-        let (version, sealed) = ("0.2.0".to_owned(), Some("why".to_owned()));
-        let released: Released = (version, 7, SupportedVersion::OURS, None, None, None, None, sealed);
-        let mut about: About = postcard::from_bytes(&postcard::to_vec(&released).unwrap()).unwrap();
-        assert_eq!((&about.sealed, &about.failing_workers), (&released.7, &None));
-        about.failing_workers = Some(vec![WorkerReport {
-            name: "mail".to_owned(),
-            panics: 1,
-            failure: Some("a bug".to_owned()),
-        }]);
-        let read: Released = postcard::from_bytes(&about.to_bytes()).unwrap();
-        assert_eq!((read.1, read.7), (7, released.7));
-    }
 }

@@ -3,9 +3,9 @@
 
 mod exposition;
 mod health;
+pub(crate) mod not_ready;
 mod probes;
 mod scrape;
-pub(crate) mod sealed;
 mod seats;
 mod units;
 

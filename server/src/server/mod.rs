@@ -7,6 +7,7 @@ mod cluster_log;
 mod config;
 mod from_config;
 mod listeners;
+mod migration;
 mod owner_watch;
 mod peer_memory;
 mod renewal;
@@ -43,6 +44,7 @@ use renewal::Renewal;
 
 pub use config::{Addresses, ApiTransport, ServerConfig};
 pub use listeners::{listen, ops_limits};
+pub use migration::{Migration, delete_copy_when_finished};
 
 /// A running server.
 pub struct Server {

@@ -51,7 +51,7 @@ impl Server {
         let cluster = node.cluster().clone();
         cluster.set_certified_from(certified.start);
         let asked = Arc::clone(keeper);
-        about::publish_sealed(&cluster, certified.end, move || asked.why_sealed());
+        about::publish_without_api(&cluster, certified.end, move || Some(asked.why_sealed()));
         tracing::warn!("this node is sealed: it votes and replicates, but answers no calls");
         let keys = tokio::select! {
             keys = refuse_calls(&config, file, keeper, &platform, &cluster, while_sealed) => keys?,
@@ -100,7 +100,7 @@ async fn refuse_calls(
         };
         let listener = listen(platform, "the ops listener", address).await?;
         let asked = Arc::clone(keeper);
-        let routes = ops::sealed::router(cluster.clone(), move || asked.why_sealed());
+        let routes = ops::not_ready::sealed(cluster.clone(), move || asked.why_sealed());
         let served = serve(
             Ports::one(listener, Transport::Plain),
             routes,

@@ -8,6 +8,7 @@ use anyhow::{anyhow, ensure};
 use clap::Args;
 use ledger::cluster::EpochCause;
 use ledger::time::At;
+use ledger::version::ClusterVersion;
 use raft::platform::Platform;
 use serde_json::json;
 use storage::Directory;
@@ -60,7 +61,8 @@ impl Recover {
         let config = self.settings.resolve()?.config;
         let data = config.data_dir();
         let keys = KeyFile::load(&data)?;
-        let platform = Platform::system(Arc::new(Directory::open(&data)?));
+        let directory = Arc::new(Directory::open(&data)?);
+        let platform = Platform::system(directory.clone());
         check_whole(&*platform.disk, &data, &keys)?;
         let now = || At::from_ms(platform.clock.unix_ms());
         remark("Reading the log and asking the other members…");
@@ -95,6 +97,13 @@ impl Recover {
         } else {
             EpochCause::MajorityLost
         };
+        if plan.cluster_version < ClusterVersion::OLDEST_SERVED {
+            let folder = storage::copy::make(&directory)?;
+            remark(&format!(
+                "Copied the data to {} before it is migrated.",
+                folder.display()
+            ));
+        }
         recovery.begin(cause, now()).await?;
         Ok(output.answer(&answer, |_| {
             format!(
@@ -176,6 +185,9 @@ impl Recover {
             }
             text += OLD_NODES;
         }
+        if plan.cluster_version < ClusterVersion::OLDEST_SERVED {
+            text += OLDER_DATA;
+        }
         if self.clock {
             text += CLOCK;
         }
@@ -207,11 +219,14 @@ impl Recover {
 
 const OLD_NODES: &str = "
 If a majority of them starts with the old data and cannot reach this node, both sides grant
-seats. Nodes that run usher 0.1.0 never notice a recovery: delete their data first.
+seats.
 ";
 
 const CLOCK: &str = "
 Hourly usage that is dated in the future is deleted. Audit records keep their dates.
-Applications with version 0.1.0 of the SDK that got a token at the wrong time refuse new ones
-until their state file is deleted or the SDK is updated.
+";
+
+const OLDER_DATA: &str = "
+The data is from an older release, and is copied and then migrated. Nodes of that release
+may not notice the recovery: delete their data before you start this node.
 ";

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use storage::{Directory, MemoryDisk};
 use trust::{RootKeyFile, UnixSeconds};
-use usher::server::ServerConfig;
+use usher::server::{Migration, ServerConfig};
 use usher_node::config::{Address, Config, FileSource, Flag, Sources};
 use usher_node::founding::{self, Founding};
 use usher_node::keys::Keys;
@@ -58,9 +58,12 @@ pub(super) async fn run(settings: &Settings, seats: u32, output: Output) -> Answ
 async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals, output: Output) -> Answered {
     let remembered = place.remembered()?;
     let (keys, root, root_file) = place.keys(remembered.is_some(), config)?;
+    let mut migration = Migration::NotNeeded;
     let surroundings = match &place.data {
         Some(data) => {
+            migration = Migration::of(data, false).await?;
             let disk = Directory::open(data)?;
+            migration.copy_data(&disk)?;
             if remembered.is_some() {
                 check_whole(&disk, data)?;
             }
@@ -71,6 +74,10 @@ async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals
     let mut server_config = ServerConfig::of(config);
     // The peer port uses any free port, and no other node needs to know it.
     server_config.advertise = None;
+    let migrated = migration.run(&server_config, &keys.identity, &surroundings, signals.stop.wait());
+    if !Box::pin(migrated).await? {
+        return Ok(());
+    }
     let advice = "Choose another --data to start with an empty server";
     let mut server = Running::start(server_config, &keys, surroundings)
         .await

@@ -1,15 +1,18 @@
 //! `usher server`: runs a node.
 
+use std::mem::replace;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::{Context, anyhow};
 use clap::Args;
 use raft::platform::Platform;
 use storage::Directory;
 use tokio::signal::unix::{Signal, SignalKind, signal};
+use tokio::time::sleep;
 use usher::recovery;
-use usher::server::{Server as Running, ServerConfig};
+use usher::server::{Migration, Server as Running, ServerConfig, delete_copy_when_finished};
 use usher_node::config::Config;
 use usher_node::keys::{KeyFile, Keys};
 use usher_node::sealing::{Keeper, control};
@@ -25,6 +28,9 @@ mod lost_data;
 mod systemd;
 
 pub(super) use lost_data::{check_whole, explain_damage, how_to_replace};
+
+/// After this time, a node that migrates its data counts as started, because it may wait for nodes that start later.
+const MIGRATES_ALONE_WITHIN: Duration = Duration::from_secs(5);
 
 /// Run a node of a cluster
 ///
@@ -78,7 +84,17 @@ async fn run(config: &Config) -> Answered {
         // Fails for a directory without a node, before any file is created in it.
         KeyFile::load(&data)?;
     }
-    let platform = Platform::system(Arc::new(Directory::open(&data)?));
+    // A recovery checks by itself that no other node runs.
+    let are_peers_stopped = config.upgrade.from_older || config.epoch_to_begin().is_some();
+    let mut migration = Migration::of(&data, are_peers_stopped)
+        .await
+        .map_err(|error| match KeyFile::load(&data) {
+            Ok(file) => explain_damage(error, &data, &how_to_replace(&data, &file)),
+            Err(_) => error,
+        })?;
+    let directory = Directory::open(&data)?;
+    migration.copy_data(&directory)?;
+    let platform = Platform::system(Arc::new(directory));
     tokio::spawn(systemd::feed_watchdog(Arc::clone(&platform.disk)));
     let bootstrap = empty::bootstrap(config, &settings, &platform);
     let keeper = Arc::new(Keeper::new(config));
@@ -97,6 +113,23 @@ async fn run(config: &Config) -> Answered {
         recovery::follow_setting(config.epoch_to_begin(), &file.identity, &platform, &settings)
             .await
             .map_err(explain)?;
+        let while_migrating = async {
+            // A single node is done by then, so that systemd reports its start when it answers.
+            sleep(MIGRATES_ALONE_WITHIN).await;
+            starting.finish();
+            systemd::status("migrating older data; the log names the nodes that it waits for");
+            std::future::pending::<()>().await;
+        };
+        let stopped = async {
+            tokio::select! {
+                () = while_migrating => {}
+                () = signals.stop.wait() => {}
+            }
+        };
+        let migrated = replace(&mut migration, Migration::NotNeeded).run(&settings, &file.identity, &platform, stopped);
+        if !Box::pin(migrated).await.map_err(explain)? {
+            return Ok(());
+        }
         if is_automatic {
             // Clients on this machine need the CA file as soon as the node is ready.
             super::init::write_ca_file(&data, &file.identity)?;
@@ -191,7 +224,15 @@ async fn serve(
     certificate: Option<&Path>,
 ) -> Answered {
     let renewal = server.renewal(data.map(Path::to_owned), certificate.map(Path::to_owned));
+    let cluster = server.node().cluster().clone();
+    let tidy = async {
+        if let Some(data) = data {
+            delete_copy_when_finished(data, &cluster).await;
+        }
+        std::future::pending::<()>().await;
+    };
     tokio::select! {
+        () = tidy => Ok(()),
         // Not a graceful stop: the node's disk or ledger may be damaged, and it must not answer any more requests.
         why = server.failed() => Err(anyhow!("the node cannot continue: {why}").into()),
         never = renewal.run(&mut signals.hang_up) => match never {},

@@ -79,7 +79,7 @@ pub(super) fn read_toml(path: &Path, text: &str, given: &mut Given, errors: &mut
 }
 
 fn in_toml(setting: &Setting) -> String {
-    let quotes = if setting.spelling == Spelling::Number {
+    let quotes = if matches!(setting.spelling, Spelling::Number | Spelling::Boolean) {
         ", without quotes"
     } else {
         ", in quotes"
@@ -97,6 +97,7 @@ fn of_spelling(value: &DeValue<'_>, spelling: Spelling) -> Option<String> {
         (DeValue::Integer(number), Spelling::Number) => u64::from_str_radix(number.as_str(), number.radix())
             .ok()
             .map(|number| number.to_string()),
+        (DeValue::Boolean(value), Spelling::Boolean) => Some(value.to_string()),
         _ => None,
     }
 }

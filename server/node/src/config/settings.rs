@@ -282,6 +282,8 @@ settings! {
         finish: FinishMode = "automatic",
         /// How long this node must have run without a restart before the upgrade is finished automatically.
         wait_seconds: Count<1, 31_622_400> = 86_400,
+        /// Lets a node with peers migrate data from before cluster version 5. Stop all nodes, then start each with `true`.
+        from_older: bool = false,
     }
     /// Log messages on standard error. `USHER_LOG` can contain a more detailed filter, such as `info,usher=debug`.
     log: Log {

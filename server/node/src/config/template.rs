@@ -60,7 +60,7 @@ fn shown(setting: &Setting) -> String {
     };
     match setting.spelling {
         Spelling::Text | Spelling::List => format!("{value:?}"),
-        Spelling::Number => value,
+        Spelling::Number | Spelling::Boolean => value,
     }
 }
 

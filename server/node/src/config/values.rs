@@ -18,6 +18,8 @@ pub(super) enum Spelling {
     List,
     /// As a whole number.
     Number,
+    /// As `true` or `false`.
+    Boolean,
 }
 
 /// A type of setting value. Parsing its `Display` output must return the same value.
@@ -34,6 +36,19 @@ pub(super) trait Value: Sized + fmt::Display {
 
     /// Reads a value; `None` if it is not allowed.
     fn read(text: &str) -> Option<Self>;
+}
+
+impl Value for bool {
+    const SPELLING: Spelling = Spelling::Boolean;
+    const EXAMPLE: &'static str = "true";
+
+    fn allowed() -> String {
+        "true or false".to_owned()
+    }
+
+    fn read(text: &str) -> Option<Self> {
+        text.to_ascii_lowercase().parse().ok()
+    }
 }
 
 /// An optional setting. An empty text means that it is not set.
