@@ -73,7 +73,7 @@ def add_console(bill: Bill) -> None:
     locked = json.loads((ROOT / "web-ui/package-lock.json").read_text())["packages"]
     purls = {"": bill.crate("web-ui")}
     for folder, package in locked.items():
-        if folder and not package.get("dev") and not package.get("devOptional"):
+        if folder and not any(package.get(mark) for mark in ("dev", "devOptional", "extraneous")):
             algorithm, _, content = package.get("integrity", "").partition("-")
             hashes = {"SHA-512": base64.b64decode(content).hex()} if algorithm == "sha512" else {}
             name = folder.rpartition("node_modules/")[2]
