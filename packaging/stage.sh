@@ -18,6 +18,7 @@ sed "s|/usr/share|$prefix/share|" "$here/systemd/generator" | put lib/systemd/sy
 chmod 755 "$dir/lib/systemd/system-generators/usher-generator"
 sed "s|/usr/bin/usher|$prefix/bin/usher|" "$here/systemd/other-servers" | put share/usher/other-servers
 chmod 755 "$dir/share/usher/other-servers"
+install "$here/check-upgrade.sh" "$dir/share/usher/check-upgrade"
 put share/usher/newer.conf < "$here/systemd/newer.conf"
 put lib/sysusers.d/usher.conf < "$here/systemd/sysusers.conf"
 put lib/tmpfiles.d/usher.conf < "$here/systemd/tmpfiles.conf"
@@ -34,6 +35,4 @@ gzip -9n < "$here/../CHANGELOG.md" | put share/doc/usher/NEWS.gz
 find "$here/../docs" -regex '.*\.\(md\|svg\|webp\)' -printf '%P\n' | while read -r file; do
     put "share/doc/usher/$file" < "$here/../docs/$file"
 done
-# The alert rules of release 0.2.0 name this file.
-ln -s operate/runbook.md "$dir/share/doc/usher/runbook.md"
 python3 "$here/notices.py" | put share/doc/usher/THIRD-PARTY-LICENSES

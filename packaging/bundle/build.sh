@@ -22,7 +22,7 @@ find "$dist" -maxdepth 1 -type f -name 'usher-c-*' -exec install -D -m 644 --tar
 "$here/../sign.sh" "$root/packages" "$key"
 (cd "$repository" && cp --recursive --parents ./*.md LICENSE docs sdk/{bindings,c,dotnet,java,node,python,rust}/README.md \
     sdk/{c,python}/examples sdk/rust/examples/studio.rs sdk/{dotnet,java,node}/sample sdk/spec/*.md packaging/monitoring "$root")
-install -D --target-directory "$root/scripts" "$repository/packaging/scripts/verify_audit.py"
+install -D --target-directory "$root/scripts" "$repository/packaging/scripts/verify_audit.py" "$here/../check-upgrade.sh"
 "$PYTHON" "$here/../notices.py" > "$root/THIRD-PARTY-LICENSES"
 
 read -ra pythons <<< "$WHEEL_PYTHONS"

@@ -67,6 +67,8 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 verify_and_unpack
 if [ -z "$only_unpack" ]; then
+    # The bundle of 0.5.0 has no such check.
+    [ ! -e "$work/files/scripts/check-upgrade.sh" ] || bash "$work/files/scripts/check-upgrade.sh"
     if [ -e /usr/local/bin/usher ]; then
         install_tarball
     elif command -v apt-get > /dev/null; then

@@ -44,5 +44,6 @@ Description: highly available license server
  This package contains the server, its web console and the command line.
 END
 install "$here"/{postinst,prerm,postrm} DEBIAN
+install usr/share/usher/check-upgrade DEBIAN/preinst
 find lib usr -type f | LC_ALL=C sort | xargs md5sum > DEBIAN/md5sums
 dpkg-deb --root-owner-group -Zxz "-z${COMPRESSION:-9}" --build . "$out" > /dev/null

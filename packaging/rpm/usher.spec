@@ -27,6 +27,9 @@ This package contains the server, its web console and the command line.
 %install
 cp -a %{staged}/. %{buildroot}
 
+%pre -p /bin/bash
+%include %{staged}/usr/share/usher/check-upgrade
+
 %post
 systemd-sysusers usher.conf
 systemd-tmpfiles --create usher.conf

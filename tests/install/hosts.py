@@ -80,6 +80,15 @@ class Host:
         """Returns a property of the systemd service `usher`."""
         return self.root(f"systemctl show usher --value --property {name}")
 
+    @contextlib.contextmanager
+    def older_data(self, folder: str = "/var/lib/usher") -> Iterator[None]:
+        """Marks a data directory as one of format 4. A running server does not notice."""
+        self.root(f"cp -p {folder}/FORMAT /root/FORMAT; sed -i '2s/.*/format 4/' {folder}/FORMAT")
+        try:
+            yield
+        finally:
+            self.root(f"cp -p /root/FORMAT {folder}/FORMAT")
+
     def wait_until_healthy(self) -> None:
         eventually(lambda: self.root("usher health --ready; usher status"))
 

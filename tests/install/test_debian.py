@@ -170,6 +170,10 @@ def test_a_second_vendors_site_runs_beside_the_first(hosts: list[Host]) -> None:
     eventually(lambda: host.root("usher health --config /etc/usher/beta.toml"))
     host.wait_until_healthy()
 
+    with host.older_data("/var/lib/usher-beta"):
+        # This site is a single node, with its own ops port.
+        host.root("/usr/share/usher/check-upgrade")
+
     def processes() -> list[str]:
         return [host.root(f"systemctl show --value --property MainPID {unit}") for unit in ("usher-beta", "usher-job")]
 
@@ -206,6 +210,19 @@ def test_an_upgrade_restarts_the_server_and_keeps_the_data(hosts: list[Host]) ->
         assert "1 upgraded" in host.type(block("sudo apt install"))
         assert host.service("MainPID") not in ("0", process)
         assert data_of(host) == before
+
+
+def test_a_running_node_with_peers_and_older_data_is_replaced_only_after_it_has_stopped(hosts: list[Host]) -> None:
+    host = hosts[0]
+    process = host.service("MainPID")
+    with host.older_data():
+        for install in ("dpkg --install *.deb", "sh /dist/bundle/install.sh /dist/bundle/*.tar /dist/bundle/allowed*"):
+            with pytest.raises(RuntimeError, match=r"(?s)cluster of 3 nodes.*upgrade finish.*upgrade\.from_older"):
+                host.type(f"sudo {install}")
+        assert host.service("MainPID") == process
+        assert "install ok installed" in host.root("dpkg --status usher; test ! -e /opt/usher-bundle")
+        host.root("systemctl stop usher; /usr/share/usher/check-upgrade")
+    host.root("systemctl start usher")
 
 
 @pytest.mark.parametrize("verb", ["remove", "purge"])

@@ -34,6 +34,14 @@ def test_rpm_is_installed_upgraded_and_removed_and_the_data_stays(
 
         before, process = data(), host.service("MainPID")
         podman.run("cp", tmp_path / "newer.rpm", f"usher-1:{HOME}/{next(dist.glob('*.rpm')).name}")
+        with host.older_data():
+            host.root("/usr/share/usher/check-upgrade")
+            # With a wrong address, the check cannot tell that the node is alone.
+            host.root("cp /etc/usher/usher.toml /root; echo 'ops.listen = \"127.0.0.1:9\"' > /etc/usher/usher.toml")
+            with pytest.raises(RuntimeError, match="did not report whether it has peers"):
+                host.type(block("sudo rpm --upgrade", ON_DEBIAN))
+            host.root("cp /root/usher.toml /etc/usher")
+        assert "-1." in host.type("sudo rpm --query usher") and host.service("MainPID") == process
         host.type(block("sudo rpm --upgrade", ON_DEBIAN))
         assert "-2." in host.type("sudo rpm --query usher")
         assert data() == before and host.service("MainPID") not in ("0", process)
