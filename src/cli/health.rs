@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use clap::Args;
+use ledger::version::ClusterVersion;
 use serde_json::json;
 use usher_node::config::Config;
 
@@ -26,21 +27,45 @@ pub(super) struct Health {
     #[arg(long)]
     ready: bool,
 
+    /// Ask /metrics instead: whether this release can replace the node's release while its cluster runs
+    #[arg(long, conflicts_with = "ready")]
+    upgradable: bool,
+
     #[command(flatten)]
     settings: Settings,
 }
 
 impl Health {
     pub(super) async fn run(self, output: Output) -> Answered {
-        let (is_healthy, text) = ask(
-            &self.settings.resolve()?.config,
-            if self.ready { "readyz" } else { "livez" },
-        )
-        .await?;
+        let config = self.settings.resolve()?.config;
+        let (is_healthy, text) = if self.upgradable {
+            upgradable(&ask(&config, "metrics").await?.1)?
+        } else {
+            ask(&config, if self.ready { "readyz" } else { "livez" }).await?
+        };
         let problems: Vec<&str> = text.lines().filter(|_| !is_healthy).collect();
         output.answer(&json!({"healthy": is_healthy, "problems": problems}), |_| text.clone())?;
         if is_healthy { Ok(()) } else { Err(Failure::Code(1)) }
     }
+}
+
+/// Whether a node with these metrics can be upgraded while its cluster runs, and the text for the user.
+fn upgradable(metrics: &str) -> anyhow::Result<(bool, String)> {
+    let version: u32 = metrics
+        .lines()
+        .find_map(|line| line.strip_prefix("usher_cluster_version ")?.parse().ok())
+        .context("the node does not report its cluster version; check that `usher health --ready` succeeds")?;
+    let oldest = ClusterVersion::V5.get();
+    if version >= oldest {
+        return Ok((true, "ok\n".to_owned()));
+    }
+    let problem = format!(
+        "The cluster version is {version}, but a running cluster upgrades only from version {oldest}. \
+         Install 0.5.0 on all nodes, and run `usher cluster upgrade finish`. \
+         Or stop all nodes, and start each with upgrade.from_older (in the Helm chart: upgrade.fromOlder). \
+         See docs/operate/upgrade.md#upgrade-from-an-older-release\n"
+    );
+    Ok((false, problem))
 }
 
 /// Requests a probe such as `readyz`. Returns whether it succeeded, and its text.
@@ -55,4 +80,22 @@ pub(super) async fn ask(config: &Config, probe: &str) -> anyhow::Result<(bool, S
     let answer =
         answer.with_context(|| format!("{url} does not answer; check that the server runs, and its ops.listen"))?;
     Ok((answer.status().is_success(), answer.text().await?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_node_that_reports_version_5_or_later_is_upgradable() {
+        let at = |version: u32| {
+            upgradable(&format!(
+                "# TYPE usher_cluster_version gauge\nusher_cluster_version {version}\n"
+            ))
+            .unwrap()
+        };
+        assert_eq!([4, 5, 6].map(|version| at(version).0), [false, true, true]);
+        assert!(at(4).1.contains("upgrade finish") && at(4).1.contains("upgrade.from_older"));
+        assert!(upgradable("usher_raft_members 3\n").is_err());
+    }
 }

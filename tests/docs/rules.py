@@ -156,7 +156,7 @@ RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
     ("docs/sell/sites.md", "sh", "", Elsewhere("`make sites` runs it")),
     *(
         ("docs/operate/kubernetes.md", "sh", start, Elsewhere("`make rollouts-test` runs it"))
-        for start in ("helm -n usher template", "kubectl -n usher patch statefulset", "kubectl -n usher annotate")
+        for start in ("helm -n usher template", "kubectl -n usher annotate")
     ),
     ("docs/operate/kubernetes.md", "sh", "", Elsewhere("`make pods-test` runs it")),
     ("docs/operate/kubernetes.md", "yaml", "", Elsewhere("`make chart` renders it")),

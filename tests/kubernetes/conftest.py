@@ -30,12 +30,21 @@ def cluster(kubernetes):
     cluster.join()
 
 
+def released_chart(commit, folder):
+    try:
+        run("bash", "-eo", "pipefail", "-c", f"git archive {commit} packaging/helm | tar -x -C {folder}", cwd=ROOT)
+    except Failed:
+        pytest.skip(f"the clone does not have commit {commit}")
+    return folder / "packaging/helm/usher"
+
+
 @pytest.fixture(scope="session")
 def earlier(tmp_path_factory):
-    """The folder `packaging` of 0.3.0, the last release whose chart lets a rollout take down the Raft majority."""
-    folder = tmp_path_factory.mktemp("earlier")
-    try:
-        run("bash", "-eo", "pipefail", "-c", f"git archive 7f370ce packaging | tar -x -C {folder}", cwd=ROOT)
-    except Failed:
-        pytest.skip("the clone does not have release 0.3.0")
-    return folder / "packaging"
+    """The chart of 0.5.0, from which a running cluster upgrades."""
+    return released_chart("f7429d7", tmp_path_factory.mktemp("earlier"))
+
+
+@pytest.fixture(scope="session")
+def too_old(tmp_path_factory):
+    """The chart of 0.4.0, whose pods must all stop for an upgrade."""
+    return released_chart("6fedc51", tmp_path_factory.mktemp("too-old"))

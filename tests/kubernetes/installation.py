@@ -29,7 +29,7 @@ metadata: {name: backups, namespace: usher}
 spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}
 """
 # Headings whose commands rollouts.py runs, because they need a pod that is down or an earlier chart.
-IN_ROLLOUTS_TEST = ("From a chart before 0.4.0", "Force a rollout without Helm")
+IN_ROLLOUTS_TEST = ("From an older release", "Force a rollout without Helm")
 
 
 class Installation:

@@ -34,7 +34,7 @@ def wait_for_rollout(cluster):
 
 
 def install_earlier(cluster, earlier, **values):
-    cluster.helm(f"install usher {earlier}/helm/usher -f -", json.dumps(cluster.values | values))
+    cluster.helm(f"install usher {earlier} -f -", json.dumps(cluster.values | values))
     cluster.wait_for()
 
 
@@ -52,8 +52,9 @@ def test_helm_refuses_to_restart_a_stopped_three_pod_cluster_with_one_replica(cl
             cluster.upgrade(replicas=1, rollout=rollout)
 
 
-def test_helm_refuses_one_replica_for_a_three_pod_cluster_that_was_scaled_down_by_hand(cluster, earlier):
-    install_earlier(cluster, earlier)
+def test_helm_refuses_one_replica_for_a_three_pod_cluster_that_was_scaled_down_by_hand(cluster):
+    cluster.upgrade()
+    cluster.wait_for()
     cluster.kubectl(STOP)
     cluster.kubectl("scale statefulset usher --replicas=1")
     with refused_as_reduction():
@@ -87,13 +88,6 @@ def test_admission_policy_refuses_to_restart_a_three_pod_cluster_with_one_replic
     cluster.sync(replicas=1)
 
 
-def test_first_sync_from_an_old_chart_refuses_to_restart_a_three_pod_cluster_with_one_replica(cluster, earlier):
-    cluster.sync(chart=earlier / "helm/usher")
-    cluster.kubectl(STOP)
-    with refused_as_reduction():
-        cluster.sync(replicas=1)
-
-
 def test_a_single_pod_can_be_stopped_and_started(cluster):
     cluster.values |= {"replicas": 1, "admissionPolicy": True}
     cluster.upgrade()
@@ -105,8 +99,9 @@ def test_a_single_pod_can_be_stopped_and_started(cluster):
     cluster.upgrade()
 
 
-def test_renaming_the_release_objects_is_refused(cluster, earlier):
-    install_earlier(cluster, earlier)
+def test_renaming_the_release_objects_is_refused(cluster):
+    cluster.upgrade()
+    cluster.wait_for()
     for rollout in ("guarded", "forced"):
         with pytest.raises(Failed, match=r"from usher to licensing.*set fullnameOverride to usher\b"):
             cluster.upgrade(fullnameOverride="licensing", rollout=rollout)
@@ -148,26 +143,17 @@ def test_image_that_has_not_reached_every_pod_can_be_rolled_back(cluster):
 
 
 def test_reusing_an_old_image_tag_gets_a_warning_and_helm_rollback_needs_no_confirmation(cluster, earlier):
-    install_earlier(cluster, earlier, image={"tag": "0.3.0"})
-    assert "Warning: image.tag is 0.3.0" in cluster.helm(f"upgrade usher {CHART} --reuse-values")
+    install_earlier(cluster, earlier, image={"tag": "0.5.0"})
+    assert "Warning: image.tag is 0.5.0" in cluster.helm(f"upgrade usher {CHART} --reuse-values")
     cluster.upgrade(rollout="forced")
     assert "Warning: image" not in cluster.helm("get notes usher")
     cluster.helm("rollback usher 2")
-    assert image(cluster).endswith(":0.3.0")
-
-
-def test_upgrade_that_reuses_the_image_digest_of_chart_0_3_0_is_refused(cluster, earlier):
-    install_earlier(cluster, earlier, image={"digest": DIGEST})
-    upgrade = f"upgrade usher {CHART} --reuse-values"
-    with pytest.raises(Failed, match=r"image.digest is the same as with chart 0.3.0"):
-        cluster.helm(upgrade)
-    for remedy in (f"image.digest={OTHER_DIGEST}", "image.tag=0.3.0", "forwardedHeader="):
-        cluster.helm(f"{upgrade} --set {remedy} --dry-run=server")
+    assert image(cluster).endswith(":0.5.0")
 
 
 def test_upgrade_that_reuses_an_image_tag_without_a_version_gets_a_warning(cluster, earlier):
     install_earlier(cluster, earlier, image={"tag": "stable"})
-    assert "the same as with chart 0.3.0" in cluster.helm(f"upgrade usher {CHART} --reuse-values")
+    assert "the same as with chart 0.5.0" in cluster.helm(f"upgrade usher {CHART} --reuse-values")
 
 
 @pytest.mark.parametrize("way", ["upgrade", "sync"])

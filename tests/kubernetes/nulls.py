@@ -16,4 +16,4 @@ def test_every_null_value_that_the_previous_chart_accepted_is_still_accepted(ear
             return False
 
     refused = [path for path, _ in paths() if path not in NEEDED and not accepts(CHART, path)]
-    assert [path for path in refused if accepts(earlier / "helm/usher", path)] == []
+    assert [path for path in refused if accepts(earlier, path)] == []

@@ -14,7 +14,7 @@ from simulated import PODS
 
 EACH_POD = pytest.mark.parametrize("down", sorted(PODS))
 CHANGE = {"podAnnotations": {"changed": "yes"}}
-# The RBAC permissions that chart 0.3.0 needed.
+# The RBAC permissions for the release's own objects.
 OWN_OBJECTS = "*:statefulsets.apps,services,serviceaccounts,secrets,networkpolicies.networking.k8s.io"
 OWN_BUDGET = "get,create,patch,update:poddisruptionbudgets.policy"
 
@@ -140,8 +140,8 @@ def test_admission_policy_works_after_uninstalling_and_reinstalling(cluster):
     expect_majority(cluster)
 
 
-def test_upgrade_from_chart_0_3_0_is_refused_while_a_pod_is_down(cluster, earlier):
-    cluster.helm(f"install usher {earlier}/helm/usher -f -", yaml.dump(cluster.values | CHANGE))
+def test_upgrade_from_the_last_chart_is_refused_while_a_pod_is_down(cluster, earlier):
+    cluster.helm(f"install usher {earlier} -f -", yaml.dump(cluster.values | CHANGE))
     cluster.count_from_now()
     cluster.stop("usher-0")
     with pytest.raises(Failed, match="usher-0 is not ready"):
@@ -154,30 +154,6 @@ def test_upgrade_from_chart_0_3_0_is_refused_while_a_pod_is_down(cluster, earlie
     cluster.stop("usher-0")
     cluster.helm("rollback usher 1")
     expect_majority(cluster)
-
-
-def test_first_sync_from_chart_0_3_0_pauses_while_a_pod_is_down(cluster, earlier):
-    install(cluster, cluster.sync, chart=earlier / "helm/usher")
-    cluster.stop("usher-0")
-    cluster.sync()
-    expect_majority(cluster)
-
-
-def test_documented_migration_from_chart_0_3_0_makes_server_side_apply_work(cluster, earlier, tmp_path):
-    flags = "--server-side"
-    install(cluster, cluster.sync, flags=flags, chart=earlier / "helm/usher")
-    cluster.stop("usher-0")
-    run("helm", "package", CHART, "--destination", tmp_path)
-    (tmp_path / "values.yaml").write_text(yaml.dump(cluster.values))
-    with pytest.raises(Failed, match="only allowed for updateStrategy 'RollingUpdate'"):
-        cluster.sync(f"{flags} --dry-run=server", rollout="manual")
-    follow(cluster, "From a chart before 0.4.0", tmp_path)
-    for rollout in ("manual", "guarded"):
-        manifests = cluster.helm(
-            f"template usher {CHART} --skip-tests -f {tmp_path}/values.yaml --set rollout={rollout}"
-        )
-        cluster.kubectl(f"apply {flags} -f -", manifests)
-        expect_majority(cluster)
 
 
 @pytest.mark.parametrize("first", [{"rollout": "forced"}, {"admissionPolicy": "auto"}], ids=["forced", "unguarded"])
@@ -244,6 +220,50 @@ def test_the_documented_rbac_permissions_are_enough(cluster):
         cluster.upgrade(f"--kube-as-user={user}", replicas=replicas)
 
 
+def test_pods_before_0_5_0_are_replaced_only_after_all_have_stopped(cluster, too_old, tmp_path):
+    cluster.values["admissionPolicy"] = True
+    cluster.helm(f"install usher {too_old} -f -", yaml.dump(cluster.values))
+    cluster.count_from_now()
+    for values in ({}, {"rollout": "forced"}, {"upgrade": {"fromOlder": True}}):
+        with pytest.raises(Failed, match=r"run 0\.4\.0.*upgrade finish.*delete statefulset.*upgrade\.fromOlder"):
+            cluster.upgrade(**values)
+    assert cluster.fewest == 3
+    # With two ready pods, the admission policy refuses rollouts and scaling. Then no new pod becomes ready alone.
+    cluster.stop("usher-2")
+    claims = cluster.kubectl("get pvc -o jsonpath={..uid}")
+    run("helm", "package", CHART, "--destination", tmp_path)
+    (tmp_path / "values.yaml").write_text(yaml.dump(cluster.values | {"podAnnotations": {"broken": " ".join(PODS)}}))
+    follow(cluster, "From an older release", tmp_path)
+    setting = "get pods -o jsonpath={..env[?(@.name=='USHER_UPGRADE__FROM_OLDER')].value}"
+    until(lambda: cluster.kubectl(setting) == "true true true", "three new pods with the setting", within=60)
+    assert cluster.kubectl("get pvc -o jsonpath={..uid}") == claims
+
+
+def test_a_single_pod_upgrades_from_any_release(cluster, too_old):
+    cluster.values["replicas"] = 1
+    cluster.helm(f"install usher {too_old} -f -", yaml.dump(cluster.values))
+    cluster.wait_for({"usher-0"})
+    cluster.helm(f"upgrade usher {CHART} --reuse-values")
+
+
+def test_upgrade_from_0_5_0_asks_a_ready_pod_for_the_cluster_version(cluster, earlier):
+    cluster.helm(f"install usher {earlier} -f -", yaml.dump(cluster.values))
+    cluster.count_from_now()
+    cluster.hooks_end_as = "Failed"
+    with pytest.raises(Failed, match="pre-upgrade hooks failed"):
+        cluster.upgrade()
+    (check,) = cluster.api.all("pods")["usher-upgrade-check"]["spec"]["containers"]
+    assert check["args"] == ["health", "--upgradable"] and check["env"][0]["value"].startswith("usher-0.usher-peers.")
+    assert cluster.kubectl("get statefulset usher -o jsonpath={.metadata.generation}") == "1"
+    cluster.hooks_end_as = "Succeeded"
+    cluster.upgrade(**CHANGE)
+    cluster.wait_for(changed="yes")
+    assert cluster.fewest == 2
+    # Later upgrades need no check.
+    cluster.hooks_end_as = "Failed"
+    cluster.upgrade(image={"tag": "9.0.0"})
+
+
 def test_sync_with_rollout_manual_restarts_no_pod(cluster):
     install(cluster, cluster.sync)
     cluster.sync(**CHANGE, rollout="manual")
@@ -253,8 +273,8 @@ def test_sync_with_rollout_manual_restarts_no_pod(cluster):
     cluster.wait_for(changed="yes")
 
 
-def test_plain_manifests_protect_the_majority_in_any_namespace_from_the_first_upgrade_on(cluster, overlay, earlier):
-    install(cluster, cluster.sync, chart=earlier / "helm/usher")
+def test_plain_manifests_protect_the_majority_in_any_namespace(cluster, overlay, earlier):
+    install(cluster, cluster.sync, chart=earlier, admissionPolicy=False)
     cluster.stop("usher-0")
     follow(cluster, "Without Helm", overlay)
     expect_majority(cluster)

@@ -55,6 +55,8 @@ class Cluster(threading.Thread):
         self.namespace = self.api.namespace = f"test-{next(NUMBERS)}"
         self.ending = threading.Event()
         self.down: set[str] = set()
+        # The phase in which the pod of a hook ends.
+        self.hooks_end_as = "Succeeded"
         # The fewest pods that were ready at once, since `count_from_now`.
         self.fewest = 0
         self.values: Object = {"nodeSelector": {"test": self.namespace}}
@@ -70,6 +72,9 @@ class Cluster(threading.Thread):
                 if "deletionTimestamp" in metadata:
                     gone = {"gracePeriodSeconds": 0, "preconditions": {"uid": metadata["uid"]}}
                     self.api.call("DELETE", f"pods/{name}", gone)
+                elif pod["spec"]["restartPolicy"] == "Never":
+                    if pod["status"]["phase"] == "Pending":
+                        self.api.call("PATCH", f"pods/{name}/status", {"status": {"phase": self.hooks_end_as}})
                 elif "nodeName" in pod["spec"] and (works != is_ready(pod) or pod["status"]["phase"] == "Pending"):
                     # Backdate the pod's readiness, to shorten the wait for minReadySeconds.
                     since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 4))

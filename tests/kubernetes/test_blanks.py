@@ -30,8 +30,8 @@ OFF = {
     "spread.machines": "preferred",
 }
 LEFT_OUT = ("image.pullPolicy", "podSecurityContext", "resources", "settings")
-# Values that must not be blank. Chart 0.3.0 renders them blank, but then Kubernetes or the server refuses the result,
-# or a feature that is off by default is turned on.
+# Values that must not be blank. Kubernetes or the server would refuse the result, or a feature that is off by default
+# would be turned on.
 NEEDED = [
     "backup.intervalSeconds",
     "backup.keepDays",

@@ -130,11 +130,14 @@ def test_client_address_is_read_only_from_x_forwarded_for(objects: Object) -> No
     assert settings(objects)["USHER_API__FORWARDED_HEADER"] == "X-Forwarded-For"
 
 
-def test_an_older_image_gets_no_setting_that_it_does_not_support() -> None:
-    assert "USHER_API__FORWARDED_HEADER" not in settings(render({"image": {"tag": "0.3.0"}}))
+def test_from_older_combines_with_other_upgrade_settings() -> None:
+    found = settings(render({"upgrade": {"fromOlder": True}, "settings": {"upgrade": {"finish": "manual"}}}))
+    assert (found["USHER_UPGRADE__FROM_OLDER"], found["USHER_UPGRADE__FINISH"]) == ("true", "manual")
+    # 0.5.0 would not start with the setting, even if it were false.
+    assert "USHER_UPGRADE__FROM_OLDER" not in settings(render({}))
 
 
-@pytest.mark.parametrize("tag", ["0.2.0", "latest", "2027.01.05", "1.2", "1.2.34567890123456789012345"])
+@pytest.mark.parametrize("tag", ["0.5.0", "latest", "2027.01.05", "1.2", "1.2.34567890123456789012345"])
 def test_image_tag_may_have_any_format(tag: str) -> None:
     render({"image": {"tag": tag}})
 
@@ -247,7 +250,7 @@ def test_the_package_contains_the_alerts_and_the_dashboard(everything: Object) -
         ("extraEnv[0].name=AWS_REGION,extraEnv[1].name=AWS_REGION", "AWS_REGION is set twice"),
         ("fullnameOverride=" + "a" * 53, "at most 52"),
         ("tls.names={*.example.com}", "wildcard"),
-        ("image.tag=0.1.0", "needs release 0.2.0 or later"),
+        ("image.tag=0.4.0", "needs release 0.5.0 or later"),
     ],
 )
 def test_wrong_values_are_refused(values: str, message: str) -> None:

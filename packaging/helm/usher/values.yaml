@@ -6,7 +6,7 @@ image:
   tag: ""
   # Such as sha256:…; replaces the tag in the image's name. Set the tag too: the chart reads the release from it.
   digest: ""
-  # An upgrade refuses a release that is older than the running one, unless this is its version, such as 0.3.0.
+  # An upgrade refuses a release that is older than the running one, unless this is its version, such as 0.5.0.
   allowOlder: ""
   pullPolicy: IfNotPresent
   # Names of Secrets.
@@ -22,7 +22,6 @@ url: ""
 # the limits for failed sign-ins and unknown license keys.
 trustedProxies: []
 # The one header in which these proxies write the client's address: X-Forwarded-For or Forwarded. The other is ignored.
-# Set it to "" for an image of a release before 0.4.0, unless image.tag is its version.
 forwardedHeader: X-Forwarded-For
 
 # How a change reaches the pods.
@@ -31,6 +30,11 @@ forwardedHeader: X-Forwarded-For
 # manual: a pod gets the change when you delete it.
 # forced: they restart one by one, even if the cluster loses its majority.
 rollout: guarded
+
+upgrade:
+  # Migrates the data of a release before 0.5.0, or of an unfinished upgrade to it. Stop all pods first, as the manual shows.
+  # It may stay on afterwards. Releases before 0.6.0 do not start with it.
+  fromOlder: false
 
 # Lets Kubernetes itself protect the majority, also in a rollback, with Argo CD, and if a pod fails during a rollout.
 # It needs the right to create a ValidatingAdmissionPolicy, which belongs to no namespace.

@@ -35,6 +35,7 @@
   {{- include "usher.checkReplicas" . }}
 {{- end }}
 {{- include "usher.checkImage" . }}
+{{- include "usher.checkUpgrade" . }}
 {{- include "usher.checkStorage" . }}
 {{- end }}
 

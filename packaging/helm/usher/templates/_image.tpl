@@ -2,7 +2,7 @@
 {{ with .Values.image }}{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}{{ end }}
 {{- end }}
 
-{{/* The release that a tag names, such as 0.4.0 for v0.4.0-amd64. Empty for other tags. */}}
+{{/* The release that a tag names, such as 0.6.0 for v0.6.0-amd64. Empty for other tags. */}}
 {{- define "usher.versionOf" -}}
 {{ regexFind "^v?((0|[1-9][0-9]{0,8})\\.){2}(0|[1-9][0-9]{0,8})\\b" (toString .) | trimPrefix "v" }}
 {{- end }}
@@ -53,18 +53,13 @@
 {{- define "usher.checkImage" -}}
 {{- $version := include "usher.imageVersion" . }}
 {{- if and $version (ne $version (include "usher.versionOf" .Values.image.allowOlder)) }}
-  {{- if semverCompare "<0.2.0" $version }}
-    {{- fail (printf "image.tag is %s, but the chart needs release 0.2.0 or later. If the tag is not usher's version, set image.allowOlder=%s" .Values.image.tag $version) }}
+  {{- if semverCompare "<0.5.0" $version }}
+    {{- fail (printf "image.tag is %s, but the chart needs release 0.5.0 or later. If the tag is not usher's version, set image.allowOlder=%s" .Values.image.tag $version) }}
   {{- end }}
   {{- $running := include "usher.runningVersion" . }}
   {{- if and $running (semverCompare (print "<" $running) $version) }}
     {{- $advice := "The older release starts only if `usher cluster upgrade status` shows that the upgrade is not finished" }}
     {{- fail (printf "the image would go from %s back to %s; set image.tag to %s or later. To go back on purpose, use `helm rollback` or set image.allowOlder=%s. %s" $running $version $running $version $advice) }}
   {{- end }}
-{{- end }}
-{{- /* Only a digest proves that the image is the same. A tag such as `stable` gets a warning in the notes. */}}
-{{- $chart := include "usher.imageKeptFrom" . }}
-{{- if and $chart .Values.image.digest (semverCompare "<0.4.0" $chart) (include "usher.settings" . | fromYaml).api.forwarded_header }}
-  {{- fail (printf "image.digest is the same as with chart %s, and that release does not start with this chart's settings. Set the digest of %s, or keep the image and set image.tag to its version" $chart .Chart.AppVersion) }}
 {{- end }}
 {{- end }}

@@ -5,9 +5,6 @@
 {{- $set := lookup "apps/v1" "StatefulSet" $namespace $name }}
 {{- $budget := lookup "policy/v1" "PodDisruptionBudget" $namespace $name }}
 {{- $three := or (gt (dig "spec" "replicas" 0 $set | int) 1) (eq (dig "metadata" "annotations" "usher/replicas" "" $budget) "3") }}
-{{- range dig "spec" "template" "spec" "containers" list $set }}
-  {{- $three = or $three (has (dict "name" "USHER_BOOTSTRAP__EXPECT" "value" "3") (.env | default list)) }}
-{{- end }}
 {{- if and (not $set) (include "usher.isGuarded" .) (lookup "v1" "PersistentVolumeClaim" $namespace (printf "data-%s-0" $name)) }}
   {{- range list 1 2 }}
     {{- $three = or $three (lookup "v1" "PersistentVolumeClaim" $namespace (printf "data-%s-%d" $name .)) }}

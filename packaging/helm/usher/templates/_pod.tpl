@@ -1,4 +1,4 @@
-{{/* What the servers and the pod of `helm test` share. */}}
+{{/* What the servers and the pods of the hooks share. */}}
 {{- define "usher.pod" -}}
 serviceAccountName: {{ include "usher.serviceAccount" . }}
 automountServiceAccountToken: false
@@ -37,4 +37,18 @@ securityContext:
   readOnlyRootFilesystem: true
   capabilities:
     drop: [ALL]
+{{- end }}
+
+{{/* A container that runs `usher health` against a server. Takes the context, the server's pod and the flag. */}}
+{{- define "usher.healthCheck" -}}
+{{- $context := first . -}}
+- name: {{ index . 1 }}
+  {{- include "usher.container" $context | nindent 2 }}
+  args: [health, {{ last . }}]
+  env:
+    - name: USHER_OPS__LISTEN
+      value: {{ index . 1 }}.{{ include "usher.peerDomain" $context | replace "$(POD_NAMESPACE)" $context.Release.Namespace }}:4602
+  resources:
+    requests: {cpu: 50m, memory: 64Mi}
+    limits: {memory: 64Mi}
 {{- end }}

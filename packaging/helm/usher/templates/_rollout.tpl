@@ -10,6 +10,15 @@ usher/forced-at: {{ dateInZone "2006-01-02T15:04:05Z" now "UTC" | quote }}
 {{- end }}
 {{- end }}
 
+{{/* Not empty if a pod is ready and is not being deleted. */}}
+{{- define "usher.isReady" -}}
+{{- if not (dig "metadata" "deletionTimestamp" "" .) }}
+  {{- range dig "status" "conditions" list . }}
+    {{- if and (eq .type "Ready") (eq .status "True") }}yes{{ end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{/*
 Refuses a change that would restart one of only two ready pods. Takes the context, and the new pod's checksum and spec.
 
@@ -30,11 +39,7 @@ if every pod above the one that is down has it already.
 {{- range until (int .Values.replicas) }}
   {{- $podName := printf "%s-%d" $name . }}
   {{- $pod := lookup "v1" "Pod" $namespace $podName }}
-  {{- $ready := false }}
-  {{- range dig "status" "conditions" list $pod }}
-    {{- $ready = or $ready (and (eq .type "Ready") (eq .status "True")) }}
-  {{- end }}
-  {{- if or (not $ready) (dig "metadata" "deletionTimestamp" "" $pod) }}
+  {{- if not (include "usher.isReady" $pod) }}
     {{- $down = append $down $podName }}
   {{- else }}
     {{- /* kubectl's edits leave the checksum as it is. The template is preferred, because webhooks change pods. */}}

@@ -15,10 +15,7 @@ api:
   advertise: {{ include "usher.url" . | quote }}
   drain_seconds: {{ .Values.drainSeconds }}
   trusted_proxies: {{ join ", " .Values.trustedProxies | quote }}
-  {{- /* Releases before 0.4.0 do not start with this setting. */}}
-  {{- if not (regexMatch "^v?0\\.[123]\\.[0-9]" (toString .Values.image.tag)) }}
   forwarded_header: {{ dig "forwardedHeader" "X-Forwarded-For" .Values.AsMap | quote }}
-  {{- end }}
   {{- if include "usher.tlsSecret" . }}
   tls_cert: /run/usher/tls/tls.crt
   tls_key: /run/usher/tls/tls.key
@@ -64,6 +61,9 @@ restore:
   key_file: /run/usher/restore/recovery.key
   node: {{ $name }}-0
   now: {{ quote .Values.restore.now }}
+{{- end }}
+{{- if (.Values.upgrade).fromOlder }}
+upgrade: {from_older: "true"}
 {{- end }}
 {{- if .Values.recover.pod }}
 recover:

@@ -79,10 +79,6 @@ spec:
     # The budget has the number too, because the StatefulSet can be deleted and `kubectl scale` sends no template.
     - name: budgetIsForThree
       expression: params.metadata.?annotations[?'usher/replicas'].orValue('') == '3'
-    - name: templateIsForThree
-      expression: >-
-        request.operation == 'UPDATE' && dyn(oldObject).spec.?template.spec.containers.orValue([]).exists(c,
-        c.?env.orValue([]).exists(e, e.name == 'USHER_BOOTSTRAP__EXPECT' && e.?value.orValue('') == '3'))
     - name: reducesBudget
       expression: >-
         request.operation == 'UPDATE' && request.resource.group == 'policy' && variables.budgetIsForThree
@@ -138,8 +134,7 @@ spec:
       message: only two pods are ready, so the rollout waits for the third. If the change repairs that pod, delete it
     - expression: "!(variables.scalesDown && variables.replicas == 1)"
       message: "replicas cannot be reduced: one pod of three has no majority"
-    - expression: >-
-        !(variables.reducesBudget || variables.startsOnePod && (variables.budgetIsForThree || variables.templateIsForThree))
+    - expression: "!(variables.reducesBudget || variables.startsOnePod && variables.budgetIsForThree)"
       message: >-
         replicas cannot be reduced: one pod of three has no majority. For a new, empty cluster of one pod,
         delete the StatefulSet, its disruption budget and its claims

@@ -16,13 +16,5 @@ spec:
   restartPolicy: Never
   containers:
     {{- range until (int .Values.replicas) }}
-    - name: pod-{{ . }}
-      {{- include "usher.container" $ | nindent 6 }}
-      args: [health, --ready]
-      env:
-        - name: USHER_OPS__LISTEN
-          value: {{ include "usher.name" $ }}-{{ . }}.{{ include "usher.peerDomain" $ | replace "$(POD_NAMESPACE)" $.Release.Namespace }}:4602
-      resources:
-        requests: {cpu: 50m, memory: 64Mi}
-        limits: {memory: 64Mi}
+    {{- include "usher.healthCheck" (list $ (printf "%s-%d" (include "usher.name" $) .) "--ready") | nindent 4 }}
     {{- end }}

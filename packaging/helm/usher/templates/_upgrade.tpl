@@ -1,0 +1,33 @@
+{{/* Not empty if the values can bring a cluster of several pods to 0.6.0 or later, which needs cluster version 5. */}}
+{{- define "usher.needsVersion5" -}}
+{{- $version := include "usher.imageVersion" . }}
+{{- if and (gt (int .Values.replicas) 1) (or (not $version) (semverCompare ">=0.6.0" $version)) }}yes{{ end }}
+{{- end }}
+
+{{/* Refuses to replace the pods of a release before 0.5.0 one by one. upgrade.fromOlder is no exception: all must stop first. */}}
+{{- define "usher.checkUpgrade" -}}
+{{- $running := include "usher.runningVersion" . }}
+{{- if and (include "usher.needsVersion5" .) $running (semverCompare "<0.5.0" $running) }}
+  {{- $stepwise := "Without downtime: upgrade to chart 0.5.0, run `usher cluster upgrade finish`, and then upgrade to this chart" }}
+  {{- $stop := printf "kubectl -n %s delete statefulset %s --cascade=foreground" .Release.Namespace (include "usher.name" .) }}
+  {{- fail (printf "the pods run %s, but a running cluster upgrades only from 0.5.0. %s. Or stop all pods with `%s`, which keeps the volumes, and then upgrade with upgrade.fromOlder=true. See From an older release in docs/operate/kubernetes.md" $running $stepwise $stop) }}
+{{- end }}
+{{- end }}
+
+{{/* A ready pod whose cluster version may be below 5, or nothing. An image without a version has that of the installed chart. */}}
+{{- define "usher.podToAsk" -}}
+{{- $name := include "usher.name" . }}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $chart := include "usher.versionOf" (dig "metadata" "labels" "app.kubernetes.io/version" "" $set) }}
+{{- $running := include "usher.runningVersion" . | default $chart | default "0.5.0" }}
+{{- $found := "" }}
+{{- if and (include "usher.isGuarded" .) (include "usher.needsVersion5" .) (semverCompare "<0.6.0" $running) }}
+  {{- range until (int .Values.replicas) }}
+    {{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name .) }}
+    {{- if and (include "usher.isReady" $pod) (ne (include "usher.imageOf" $pod) (include "usher.image" $)) }}
+      {{- $found = $found | default $pod.metadata.name }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- $found }}
+{{- end }}
