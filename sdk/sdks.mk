@@ -133,7 +133,6 @@ sdk-lives: $(KIT) sdk-build ## Run the models of an honest buyer and of a cheat,
 
 sdk-traces: $(KIT) sdk-build sdk-lives ## Compare the state machines of Python and Rust: SEQUENCES=n SEED=n
 	$(PYTHON) sdk/spec/traces.py 40 | cmp - sdk/spec/traces.jsonl
-	$(PYTHON) sdk/spec/traces.py 1500 --decisions | cmp - sdk/spec/decisions-7f370ce.txt
 	$(PYTHON) sdk/spec/traces.py $(SEQUENCES) --first-seed $(or $(SEED),40) | TRACES=/dev/stdin cargo test $(SDK) --lib --quiet traces
 
 sdk-c: debian/c+go $(KIT) $(call built,c) ## Test the C library: careless callers under AddressSanitizer, unloading, linking, Go

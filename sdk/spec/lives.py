@@ -158,7 +158,6 @@ class Computer:
             held.high_water_mark.reached,
             held.high_water_mark.at.wall,
             held.seconds_left(now) > 0,
-            held.has_time(now),
         ]
         self.steps.append({event: value, "now": [now.wall, now.boot, now.boot_id], "then": then})
 

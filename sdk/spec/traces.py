@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import argparse
-import hashlib
 import json
 import sys
 from dataclasses import asdict, replace
 from random import Random
 from typing import Any, Optional
-from unittest import mock
 
 from usher_client import _messages as messages
 from usher_client._allowance import BORROWED, Allowance
@@ -49,8 +47,6 @@ class Recording:
         self.protocol = Protocol(self.pace, chance=self._chance, new_id=self._new_id)
         self.now = Reading(float(EPOCH), 5_000.0, "b")
         self.offline = self.random.choice(["strict", "lenient", "reserved"])
-        # Derived from the seed without drawing random numbers, so that the other choices stay as they were when release
-        # 0.3.0 was recorded.
         self.has_units, self.starts_offline = (self.offline == "lenient" and seed % 3 == kind for kind in (0, 1))
         self.failing = self.random.choice([0.1, 0.5, 0.9])
         self.chances: list[float] = []
@@ -218,44 +214,13 @@ def _action(action: Action) -> list[object]:
     return [type(action).__name__.lower()]
 
 
-def _released_reached_by(high_water_mark: HighWaterMark, now: Reading) -> float:
-    is_same_boot = high_water_mark.at.boot_id == now.boot_id and now.boot >= high_water_mark.at.boot
-    since_boot = now.boot - high_water_mark.at.boot if is_same_boot else now.boot + high_water_mark.unsaved
-    return high_water_mark.reached + max(now.wall - high_water_mark.at.wall, since_boot, 0.0)
-
-
-# To get the same decisions, count time with the high-water marks of release 0.3.0.
-# That release also does not prefer the error of a server that was reached.
-@mock.patch(f"{__name__}.unreached", ConnectionFailed)
-@mock.patch.object(HighWaterMark, "reached_by", _released_reached_by)
-@mock.patch.object(
-    HighWaterMark, "advanced", lambda high_water_mark, now: HighWaterMark(high_water_mark.reached_by(now), now)
-)
-def decisions(seeds: range) -> str:
-    """Return a digest of what the client does on plans that are strict or reserved, or have units. Texts are left out."""
-    digest = hashlib.sha256()
-    for recording in map(Recording, seeds):
-        if recording.offline == "lenient" and not recording.has_units:
-            continue
-        for step in recording.run()["steps"]:
-            then = step["then"]
-            actions = [action[:2] if action[0] == "failed" else action for action in then["actions"]]
-            actions = [action for action in actions if action[:3] != ["announce", "grace", "grace"]]
-            digest.update(json.dumps([actions, then["state"], then["wake_in"]]).encode())
-    return digest.hexdigest()
-
-
 def main() -> None:
     """Print one trace per line."""
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("count", type=int)
     parser.add_argument("--first-seed", type=int, default=0)
-    parser.add_argument("--decisions", action="store_true", help="print only a digest of the decisions")
     arguments = parser.parse_args()
     seeds = range(arguments.first_seed, arguments.first_seed + arguments.count)
-    if arguments.decisions:
-        sys.stdout.write(f"{decisions(seeds)}\n")
-        return
     for seed in seeds:
         sys.stdout.write(json.dumps(Recording(seed).run(), separators=(",", ":")) + "\n")
 

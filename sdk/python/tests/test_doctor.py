@@ -64,11 +64,6 @@ def test_doctor_acquires_no_seat(secure: FakeUsher) -> None:
     assert [request.path.rsplit("/", 1)[1] for request in secure.requests] == ["heartbeat", "check", "list"]
 
 
-def test_a_server_that_cannot_check_licenses_is_only_a_warning(secure: FakeUsher) -> None:
-    secure.refuse("INVALID_REQUEST", "check", status=405)
-    assert verdicts(diagnose(Options()))["license"] == WARN
-
-
 def test_doctor_prints_json(secure: FakeUsher, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["doctor", "--json"]) == EXIT_OK
     document = json.loads(capsys.readouterr().out)

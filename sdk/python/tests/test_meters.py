@@ -14,7 +14,7 @@ from typing import Any, Iterator, List
 import pytest
 
 from tests.conftest import Program, calls, eventually
-from usher_client import ConfigurationError, ConnectionFailed, MeterLimitReached, MeterNotFound, SeatLost
+from usher_client import ConfigurationError, ConnectionFailed, MeterLimitReached, SeatLost
 from usher_client.testing import FakeUsher, ManualClock
 
 
@@ -171,12 +171,6 @@ def test_a_server_that_ends_every_hold_causes_no_loop(server: FakeUsher) -> None
     with server.seat() as seat, pytest.raises(Exception, match="HOLD_NOT_FOUND"):
         seat.spend("pages", 1)
     assert len(server.requests) < 20
-
-
-def test_an_old_server_has_no_meters(server: FakeUsher) -> None:
-    server.refuse("NOT_FOUND", "open")
-    with server.seat() as seat, pytest.raises(MeterNotFound, match="too old"):
-        seat.spend("pages", 1)
 
 
 def test_without_a_file_each_spend_is_reported(server: FakeUsher, tmp_path: Path) -> None:

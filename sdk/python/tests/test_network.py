@@ -223,7 +223,7 @@ def test_a_proxy_that_requires_https_is_explained(server: FakeUsher) -> None:
 
 
 def test_a_private_ca_needs_no_authority_key_identifier(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Python 3.13 requires this extension by default, but clusters of version 0.1.0 have certificates without it."""
+    """Python 3.13 requires this extension by default, but the certificates of private CAs often lack it."""
     monkeypatch.setattr("usher_client._tls._asking_system", lambda: None)
     monkeypatch.setattr("usher_client.testing._tls.HAS_AUTHORITY_KEY_IDENTIFIER", False)
     with FakeUsher(tls=True) as server:

@@ -14,7 +14,7 @@ from tests.test_trust import named
 from usher_client import _platform_ids
 from usher_client._hardware import Hardware
 from usher_client._machine import License, identify
-from usher_client._parts import Parts, ids_of, is_same_machine
+from usher_client._parts import Parts, _hash, ids_of, is_same_machine
 
 SHARED: Dict[str, Any] = json.loads(VECTORS.with_name("hardware.json").read_text(encoding="utf-8"))
 
@@ -48,6 +48,9 @@ def test_linux_gives_the_parts_of_the_vectors(case: Dict[str, Any], tmp_path: Pa
     machine = identify(License("STUDIO-1", "STUDIO-1"), env=case.get("env", {}), directory=None, root=tmp_path)
     assert machine.parts.header == case["header"]
     assert machine.parts.candidates_header == case.get("candidates", machine.parts.candidates_header)
+    if "header_0_3" in case:
+        hw = [part and _hash(f"lic_1:{part}") for part in case["header_0_3"].split(",")]
+        assert machine.parts.has_permit("lic_1", hw)
 
 
 @named(SHARED["platforms"])

@@ -489,7 +489,7 @@ def test_a_forged_answer_is_not_trusted(server: FakeUsher) -> None:
 
 
 def test_a_token_for_another_product_is_not_trusted(server: FakeUsher) -> None:
-    server.answer_like_0_3()
+    server.ignore_header("Usher-Product")
     with pytest.raises(usher_client.SignatureInvalid, match="product"):
         server.seat(product="other").acquire()
     with server.seat(product="coditect") as seat:
@@ -498,7 +498,7 @@ def test_a_token_for_another_product_is_not_trusted(server: FakeUsher) -> None:
 
 def test_an_unverified_seat_is_released_and_free_for_others(clock: ManualClock) -> None:
     with FakeUsher(clock=clock, nodes=2) as server, FakeUsher(clock=clock) as vendor:
-        server.answer_like_0_3()
+        server.ignore_header("Usher-Product")
         mistakes: List[Dict[str, Any]] = [{"root": vendor.root}, {"product": "other"}]
         for mistake in mistakes:
             with pytest.raises(usher_client.SignatureInvalid):
@@ -518,7 +518,7 @@ def test_releasing_an_unverified_seat_is_tried_briefly(
 ) -> None:
     monkeypatch.setattr("usher_client._protocol.steps.GIVE_BACK_SECONDS", 0.2)
     server.refuse("NO_LEADER", "release")
-    server.answer_like_0_3()
+    server.ignore_header("Usher-Product")
     with pytest.raises(usher_client.SignatureInvalid):
         server.seat(product="other").acquire()
 
@@ -530,7 +530,7 @@ def test_releasing_an_unverified_seat_is_tried_briefly(
     raised, respond = threading.Event(), FakeUsher._respond
     monkeypatch.setattr(FakeUsher, "_respond", hang)
     with FakeUsher() as hanging:
-        hanging.answer_like_0_3()
+        hanging.ignore_header("Usher-Product")
         with pytest.raises(usher_client.SignatureInvalid):
             hanging.seat(product="other").acquire()
         assert hanging.seats_in_use == 1, "the client has not waited for the answer"

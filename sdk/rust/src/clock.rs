@@ -103,7 +103,7 @@ pub(crate) fn minute(seconds: f64) -> String {
 }
 
 /// The RFC 3339 times in a server's text, each as its text and its seconds since 1970.
-pub(crate) fn times_in(text: &str) -> impl Iterator<Item = (&str, f64)> {
+fn times_in(text: &str) -> impl Iterator<Item = (&str, f64)> {
     let words = text
         .split(' ')
         .map(|word| word.trim_matches(|mark: char| mark.is_ascii_punctuation()));

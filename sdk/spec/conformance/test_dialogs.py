@@ -251,17 +251,6 @@ def test_a_missing_file_is_not_reported_as_the_wrong_file(sdk: Sdk, machine: Mac
     assert (error["action"], "cannot be read" in error["user_message"]) == ("retry", True)
 
 
-def test_an_old_server_may_repeat_a_permit_only_while_it_is_fresh(
-    sdk: Sdk, machine: Machine, activating: FakeUsher
-) -> None:
-    activating.answer_like_0_3()
-    activating.replay_answers()
-    program = machine.run(sdk).acquire()
-    program.do("refresh")
-    machine.advance(60)
-    assert program.error("refresh")["code"] == "SIGNATURE_INVALID"
-
-
 def test_a_loan_whose_certificate_has_expired_causes_no_warning(
     sdk: Sdk, machine: Machine, vendor: Vendor, closed: str, capfd: pytest.CaptureFixture[str]
 ) -> None:

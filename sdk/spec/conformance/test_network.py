@@ -101,7 +101,7 @@ def test_a_token_under_another_root_is_refused(sdk: Sdk, machine: Machine, serve
 
 @pytest.mark.bindings
 def test_a_token_of_another_product_is_refused(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
-    server.answer_like_0_3()
+    server.ignore_header("Usher-Product")
     program = machine.run(sdk, product="another")
     assert program.refusal() == "SIGNATURE_INVALID"
     assert program.set(product=server.plan.product).acquire().state() == "active"

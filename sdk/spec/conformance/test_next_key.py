@@ -27,8 +27,9 @@ FOR_PEOPLE = re.compile(r"starts at \d{4}-\d\d-\d\d \d\d:\d\d UTC\. The key is s
 def refuse_once(server: FakeUsher, starts_in: float = HOUR) -> None:
     """Refuses the next acquire like a license that starts later."""
     start = datetime.fromtimestamp(server.now() + starts_in, UTC)
-    detail = f"The license starts at {start:%Y-%m-%dT%H:%M:%S}.000Z. Try again then."
-    server.refuse("LICENSE_NOT_STARTED", "acquire", times=1, detail=detail)
+    starts_at = f"{start:%Y-%m-%dT%H:%M:%S}.000Z"
+    detail = f"The license starts at {starts_at}. Try again then."
+    server.refuse("LICENSE_NOT_STARTED", "acquire", times=1, detail=detail, starts_at=starts_at)
 
 
 def enter(machine: Machine, sdk: Sdk, server: FakeUsher, key: str = RENEWAL, starts_in: float = HOUR) -> str:

@@ -301,15 +301,15 @@ def test_one_sdk_starts_from_the_token_that_the_other_has_kept(
         assert "refused a seat" in machine.run_offline(first).error("acquire")["message"]
 
 
-def test_a_program_of_release_0_3_shares_the_state_folder(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
+def test_a_program_of_release_0_5_shares_the_state_folder(sdk: Sdk, machine: Machine, server: FakeUsher) -> None:
     paths = ["sdk/python/src", "sdk/spec/python_driver.py"]
-    extract("7f370ce", machine.folder, *paths)
+    extract("f7429d7", machine.folder, *paths)
     source, driver = (machine.folder / path for path in paths)
-    old = Sdk("0.3.0", f"env PYTHONPATH={source} {sys.executable} {driver}")
+    old = Sdk("0.5.0", f"env PYTHONPATH={source} {sys.executable} {driver}")
 
     machine.run(sdk).acquire().release()
     with server.cut_off():
-        assert machine.run_offline(old).refusal() == "CONNECTION_FAILED"
+        machine.run_offline(old).acquire().release()
     machine.run(old).acquire().release()
     with server.cut_off():
         machine.run_offline(sdk).acquire().release()

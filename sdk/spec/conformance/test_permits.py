@@ -213,10 +213,8 @@ def test_an_unrecognized_permit_does_not_ask_to_sign_in(sdk: Sdk, machine: Machi
 
 def test_an_acquired_permit_must_cover_the_build(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
     activating.plan.updates_until = 1_800_057_600  # 2027-01-16 00:00 UTC
-    activating.answer_like_0_3()
-    activating.replay_answers()
-    program = machine.run(sdk).acquire()
-    assert program.set(license_key=activating.trial_key, released="2027-01-17").refusal() == "UPDATES_ENDED"
+    activating.ignore_header("Usher-Released")
+    assert machine.run(sdk, released="2027-01-17").refusal() == "UPDATES_ENDED"
 
 
 def test_a_used_up_file_cannot_be_imported_again(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
@@ -250,7 +248,6 @@ def test_only_the_specified_codes_end_or_stop_a_permit(sdk: Sdk, machine: Machin
 
 
 def test_a_replayed_permit_gains_no_days(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:
-    activating.answer_like_0_3()
     activating.replay_answers()
     program = machine.run(sdk).acquire()
     program.release()
@@ -259,7 +256,7 @@ def test_a_replayed_permit_gains_no_days(sdk: Sdk, machine: Machine, activating:
     # The acquire of another key gets the replayed permit too.
     assert program.set(license_key=activating.trial_key).refusal() == "SIGNATURE_INVALID"
     machine.set_back(30 * DAY)
-    assert program.refusal() == "CLOCK_TAMPERED"
+    assert program.refusal() == "SIGNATURE_INVALID"
 
 
 def test_a_close_waits_for_an_overdue_check_once_a_day(sdk: Sdk, machine: Machine, activating: FakeUsher) -> None:

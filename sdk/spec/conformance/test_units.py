@@ -32,10 +32,6 @@ def test_a_job_gets_all_of_its_units_or_none(sdk: Sdk, machine: Machine, serve: 
 
     server.refuse("RULE_LIMIT_REACHED", times=1, rule=3)
     assert other.error("acquire")["rule"] == 3
-    old = [{"field": "use", "problem": "unknown; expected one of `license_key`, `hardware_id`"}]
-    server.refuse("INVALID_REQUEST", times=1, errors=old)
-    assert "too old" in other.error("acquire")["message"]
-    assert "too old" not in other.set(use="gpus=1").error("acquire")["message"]
 
     server.requests.clear()
     many = ",".join(f"u{number}=1" for number in range(17))

@@ -45,7 +45,7 @@ class Verifier:
 
 @contextlib.contextmanager
 def _asking_for_key() -> Iterator[None]:
-    """Add the `enter_key` action to a wrong-product error. Servers before 0.4.0 accept the key of another product."""
+    """Add the `enter_key` action to a wrong-product error."""
     try:
         yield
     except SignatureInvalid as error:

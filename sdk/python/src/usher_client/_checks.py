@@ -395,7 +395,7 @@ class Checks:
         elif key_hash(key) != ended.key:
             return
         else:
-            is_by_person = self._seems_deactivated(ended, key) if why is None else why not in ("freed", "floating")
+            is_by_person = why not in (None, "freed", "floating")
         if not is_by_person:
             return
         self._has_forgotten_key = True
@@ -406,20 +406,6 @@ class Checks:
                 refusal._add(NEXT_KEY_DELETED)
         except ConfigurationError as error:
             log.warning("%s", error)
-
-    def _seems_deactivated(self, ended: HeldPermit, key: str) -> bool:
-        """Guess whether a person ended the activation, because servers before 0.4.0 send no reason.
-
-        The server frees an activation automatically only after its permit has expired.
-        """
-        if not ended.has_time(self._clock.now()):
-            return False
-        try:
-            self._calls.machines(key)
-        except UsherError as error:
-            # The license may have moved to a floating plan.
-            return error.code != "FORBIDDEN"
-        return True
 
     def _schedule(self) -> None:
         permit = self._held.permit

@@ -36,12 +36,6 @@ def minute(seconds: float) -> str:
     return f"{utc(seconds):%Y-%m-%d %H:%M} UTC"
 
 
-def first_time(text: str) -> Optional[datetime]:
-    """Return the first RFC 3339 time in a server's text."""
-    found = _TIME.search(text)
-    return parse_time(found[0]) if found else None
-
-
 def readable(text: str) -> str:
     """Write the RFC 3339 times in a server's text as messages show them."""
     return _TIME.sub(r"\1 \2 UTC", text)

@@ -392,8 +392,6 @@ def _license(transport: Transport, index: int, options: Options, key: str) -> Fi
         return Finding("license", FAIL, "the key is for another product", WrongProduct.default_remedy)
     if response.status == 200 and "status" in answer:
         return _updates(answer, options.released) or _status(answer)
-    if response.status == 405:
-        return Finding("license", WARN, "not checked: the server is too old", "Start the application to find out.")
     why = for_user(answer.get("detail")) or from_problem(response.status, answer, None).message
     if answer.get("code") in ("LICENSE_NOT_FOUND", "INVALID_REQUEST"):
         return Finding("license", FAIL, why, "If the key was replaced, ask the vendor for the new one.")

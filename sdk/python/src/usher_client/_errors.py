@@ -468,17 +468,13 @@ class ActivationEnded(Refused):
 
 
 class WrongProduct(Refused, SignatureInvalid):
-    """The key is for another product.
-
-    Servers before 0.4.0 accept such a key, and their token then fails verification. So this is also a
-    `SignatureInvalid`.
-    """
+    """The key or token is for another product. It is also a `SignatureInvalid`, like a failed verification."""
 
     default_code = "WRONG_PRODUCT"
     default_remedy = "Enter the key of this application."
 
     def __init__(self, message: str, **details: Any) -> None:
-        """Set `reason` to the value that the failed verification reports with servers before 0.4.0."""
+        """Set `reason` to the value that a failed verification reports."""
         super().__init__(message, **details)
         self.reason = "wrong_product"
 

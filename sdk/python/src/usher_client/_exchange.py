@@ -17,7 +17,6 @@ from ._clock import Clock
 from ._errors import (
     ConfigurationError,
     ConnectionFailed,
-    InvalidRequest,
     Refused,
     SignatureInvalid,
     UserRequired,
@@ -30,7 +29,7 @@ from ._messages import Call, Denied, Done, Granted, Kind, Missed, Outcome, Permi
 from ._permit import Permit, new_nonce
 from ._problems import from_problem
 from ._strict_json import text, whole
-from ._use import Use, explain_old_server
+from ._use import Use
 from ._user_token import UserToken
 
 _METHODS = {Kind.ACQUIRE: "POST", Kind.HEARTBEAT: "PUT", Kind.RELEASE: "POST", Kind.WAIT: "POST"}
@@ -176,8 +175,6 @@ class Exchange:
             return queued
         try:
             answer = read_answer(self._transport.server(call.url), response)
-        except InvalidRequest as error:
-            return Denied(explain_old_server(error, _json_object(response.body) or {}))
         except UsherError as error:
             return outcome_of_problem(error)
         return self._judge_success(call, answer, self._transport.index_of(response.leader))

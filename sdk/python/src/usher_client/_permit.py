@@ -65,7 +65,7 @@ class Permit:
     def from_call(cls, answer: Mapping[str, Any], verifier: Verifier, now: float, nonce: str) -> Permit:
         """Like `from_answer`, but also check that the permit repeats the call's `Usher-Nonce`."""
         permit = cls.from_answer(answer, verifier, now)
-        if permit.claims.non not in (None, nonce):
+        if permit.claims.non != nonce:
             raise SignatureInvalid("The permit answers another request: it was replayed.", reason="stale")
         return permit
 
@@ -146,10 +146,6 @@ class HeldPermit:
             if earlier is not None and self.permit.seconds_left(earlier.reached) > 0:
                 high_water_mark = earlier
         return replace(self, high_water_mark=high_water_mark)
-
-    def has_time(self, now: Reading) -> bool:
-        """Return whether the permit has offline time left. While it has, the server cannot free the activation."""
-        return self.permit.seconds_left(self.counted(now).high_water_mark.reached) > 0
 
     def why_invalid(self) -> UsherError:
         """Return the error for a permit that was stopped or has run out."""

@@ -16,8 +16,6 @@ from ._permit import HeldPermit, Permit, new_nonce
 from ._protocol import PASS_OVER_SECONDS, Pace
 
 _Result = TypeVar("_Result")
-# Servers before 0.4.0 do not repeat the nonce. An identical permit from them is accepted only up to this age.
-SAME_PERMIT_SECONDS = 5.0
 
 
 class PermitCalls:
@@ -39,13 +37,12 @@ class PermitCalls:
         without it.
         """
         last = held.permit
-        is_new = held.high_water_mark.reached_by(self._clock.now()) - last.claims.iat < SAME_PERMIT_SECONDS
         nonce = new_nonce()
 
         def read(answer: Mapping[str, Any], sent: Reading) -> Tuple[Permit, HighWaterMark]:
             permit = Permit.from_call(answer, self._verifier, self._clock.now().wall, nonce)
             # If nothing has changed, a server signs an identical permit within the same second. That is not a replay.
-            is_repeated = (permit.claims.non is not None or is_new) and permit.issue == last.issue
+            is_repeated = permit.issue == last.issue
             if permit.claims.lic != last.claims.lic or not (permit.follows(last) or is_repeated):
                 raise SignatureInvalid(
                     "The permit is not a newer one of this license: it was replayed.", reason="stale"

@@ -6,7 +6,7 @@ import re
 from typing import Any, Dict, Mapping, Optional, Type
 
 from ._activated import read_machines
-from ._dates import first_time, parse_day, parse_time, readable
+from ._dates import parse_day, parse_time, readable
 from ._errors import (
     ActivationEnded,
     ConnectionFailed,
@@ -159,7 +159,7 @@ def _add_details(error: UsherError, problem: Mapping[str, object]) -> None:
     if isinstance(error, ActivationEnded):
         error._why = _text(problem.get("reason"))
     if isinstance(error, LicenseNotStarted):
-        starts = first_time(f"{problem.get('starts_at')} {problem.get('detail')}")
+        starts = parse_time(_text(problem.get("starts_at")))
         error._starts = starts.timestamp() if starts else 0.0
     if isinstance(error, Refused):
         error._resource = _text(problem.get("resource"))

@@ -102,7 +102,7 @@ class Settings:
 
     @property
     def headers(self) -> Dict[str, str]:
-        """The headers of an acquire. These values are not in the body, because older servers ignore unknown headers."""
+        """The headers of an acquire. These values are not in the body, because a server refuses unknown members."""
         account = account_name() or ""
         stated = {
             **self.machine.parts.headers,

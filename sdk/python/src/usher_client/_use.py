@@ -8,7 +8,7 @@ import sys
 from types import MappingProxyType
 from typing import Any, Mapping, Optional
 
-from ._errors import ConfigurationError, InvalidRequest, UsherError
+from ._errors import ConfigurationError
 
 Use = Mapping[str, int]
 
@@ -70,24 +70,3 @@ def account_name() -> Optional[str]:
             return f"#{os.getuid()}"
     except OSError:
         return None
-
-
-def explain_old_server(error: UsherError, problem: Mapping[str, Any]) -> UsherError:
-    """Return an error for the user if the server does not know the member `use`; else `error`."""
-    faults = problem.get("errors")
-    if not isinstance(faults, list) or not any(map(_is_unknown_member, faults)):
-        return error
-    return InvalidRequest(
-        "This application needs counted units, and the license server is too old to count them.",
-        http_status=error.http_status,
-        request_id=error.request_id,
-        remedy="Ask the operator of the license server to upgrade it to version 0.3.0 or later.",
-    )
-
-
-def _is_unknown_member(fault: object) -> bool:
-    """Return whether this field error says that the server does not know `use`.
-
-    Servers before 0.3.0 list the members that they know. The error for an unknown unit has no such list.
-    """
-    return isinstance(fault, dict) and fault.get("field") == "use" and "`license_key`" in str(fault.get("problem"))

@@ -63,7 +63,6 @@ impl Diagnosis {
         if let Some(stored) = identity.permit() {
             let check = Check {
                 last: &stored.held.permit,
-                age: stored.held.age(&clock.now()),
                 verifier,
                 facts: &Map::new(),
                 clock,

@@ -334,7 +334,7 @@ impl Diagnosis {
             &Sending::new(Method::POST, "/api/v1/licenses/check", Some(&body), timeout),
         ) {
             Ok(answer) => answer,
-            Err(error) if error.is_refusal() && error.http_status() != Some(405) => {
+            Err(error) if error.is_refusal() => {
                 return self.add(
                     "license",
                     Verdict::Fail,

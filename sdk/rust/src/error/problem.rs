@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{Error, ErrorKind};
-use crate::clock::{readable, times_in};
+use crate::clock::readable;
 
 const ASK_THE_VENDOR: &str = "Contact the application's vendor and quote the code.";
 
@@ -63,8 +63,6 @@ fn refusal(code: &str) -> (ErrorKind, &'static str) {
 }
 
 const TRY_SOON: &str = "Try again soon. If the error stays, contact the operator of the license server.";
-const SERVER_TOO_OLD: &str = "This application needs counted units, and the license server is too old to count them. Ask \
-                              the operator of the license server to upgrade it to version 0.3.0 or later.";
 
 /// Request Timeout, Too Early, Too Many Requests.
 const LATER: [u16; 3] = [408, 425, 429];
@@ -73,11 +71,9 @@ impl Error {
     /// Reads a problem document. The status decides whether the error is retryable, even for a code that a later server
     /// version adds.
     pub(crate) fn from_problem(status: u16, mut problem: Value, retry_after: Option<f64>) -> Self {
-        if is_use_unknown(&problem) {
-            problem["detail"] = SERVER_TOO_OLD.into();
-            problem["errors"] = Value::Array(Vec::new());
+        if let Some(detail) = problem["detail"].as_str().map(readable) {
+            problem["detail"] = detail.into();
         }
-        reword(&mut problem);
         let text = |name: &str| problem[name].as_str().filter(|text| !text.is_empty());
         let code = text("code").unwrap_or("UNKNOWN");
         let is_later = LATER.contains(&status) || status >= 500;
@@ -115,27 +111,4 @@ impl Error {
     pub(crate) fn is_known(&self) -> bool {
         REFUSALS.iter().any(|(known, ..)| *known == self.0.code)
     }
-}
-
-/// Rewrites the server's `detail` for people. If only that text has the start of a license, it becomes a member.
-fn reword(problem: &mut Value) {
-    let Some(detail) = problem["detail"].as_str().map(str::to_owned) else {
-        return;
-    };
-    if problem["code"] == "LICENSE_NOT_STARTED" && problem["starts_at"].is_null() {
-        problem["starts_at"] = times_in(&detail).next().map(|(text, _)| text).into();
-    }
-    problem["detail"] = readable(&detail).into();
-}
-
-/// Whether a problem says that the server does not know the member `use`. Servers before 0.3.0 then list the members
-/// that they know. The error for an unknown unit has no such list.
-fn is_use_unknown(problem: &Value) -> bool {
-    let lists_members = |fault: &Value| {
-        fault["problem"]
-            .as_str()
-            .is_some_and(|text| text.contains("`license_key`"))
-    };
-    let mut faults = problem["errors"].as_array().into_iter().flatten();
-    faults.any(|fault| fault["field"] == "use" && lists_members(fault))
 }

@@ -2,7 +2,7 @@
 
 use super::balance::Balance;
 use super::hold::AMOUNT_MAX;
-use crate::error::{Error, ErrorAction, ErrorKind};
+use crate::error::{Error, ErrorAction};
 
 const NAME_BYTES_MAX: usize = 32;
 
@@ -44,8 +44,8 @@ pub(super) fn borrowed() -> Error {
 
 /// Completes a server's refusal of a call about a meter.
 pub(super) fn explained(error: Error, name: &str) -> Error {
-    match (error.code(), error.http_status()) {
-        ("METER_LIMIT_REACHED", _) => {
+    match error.code() {
+        "METER_LIMIT_REACHED" => {
             let reset = error.date().map(|day| format!(" The next reset is on {day}."));
             let shop = error.renewal_url().map(|page| format!(" Buy more at {page}."));
             let next = reset.unwrap_or_default() + shop.as_deref().unwrap_or(" Ask the vendor for more.");
@@ -57,15 +57,10 @@ pub(super) fn explained(error: Error, name: &str) -> Error {
             );
             error.for_user(words, ErrorAction::Renew)
         }
-        ("METER_NOT_FOUND", _) => {
+        "METER_NOT_FOUND" => {
             let words = format!("Your license does not include {name}. Contact the vendor.");
             let error = error.with_message(format!("The license has no meter {name}."));
             error.for_user(words, ErrorAction::ContactSupport)
-        }
-        ("NOT_FOUND" | "INVALID_REQUEST", Some(404)) if !error.is_activation_lost() => {
-            let message = "The license server is too old for meters.";
-            let remedy = "Ask its operator to upgrade it.";
-            Error::new(ErrorKind::Refused, "METER_NOT_FOUND", message, remedy).with_status(404)
         }
         _ => error.about_permit(),
     }

@@ -14,14 +14,9 @@ use crate::net::{Sending, Transport};
 
 pub(super) const NOT_NEWER: &str = "The permit is not a newer one of this license: it was replayed.";
 
-/// Servers before 0.4.0 do not repeat the nonce. An identical permit from them is accepted only up to this age.
-const SAME_PERMIT_SECONDS: f64 = 5.0;
-
 /// A check of a permit.
 pub(crate) struct Check<'a> {
     pub(crate) last: &'a Permit,
-    /// The age of `last` in seconds.
-    pub(crate) age: f64,
     pub(crate) verifier: &'a Verifier,
     pub(crate) facts: &'a Map<String, Value>,
     pub(crate) clock: &'a Clock,
@@ -43,7 +38,7 @@ impl Check<'_> {
         let answer = transport.ask(index, &sending).map_err(Error::about_permit)?;
         let new = Permit::from_call(&answer, verifier, self.clock.now().wall, &nonce)?;
         // If nothing has changed, a server signs an identical permit within the same second. That is not a replay.
-        let is_repeated = (new.claims.nonce.is_some() || self.age < SAME_PERMIT_SECONDS) && new.rank() == last.rank();
+        let is_repeated = new.rank() == last.rank();
         if new.claims.license != last.claims.license || !(is_repeated || new.is_newer_than(last)) {
             return Err(Error::signature(NOT_NEWER));
         }

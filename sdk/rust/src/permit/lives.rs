@@ -98,12 +98,7 @@ fn replay(life: &Value) {
         file = after(step, file, &now);
         let then = json!(file.as_ref().map(|held| {
             let may_start = held.allow_start(None, &now).is_ok();
-            (
-                held.high_water_mark.reached,
-                held.high_water_mark.at.wall,
-                may_start,
-                held.has_time(&now),
-            )
+            (held.high_water_mark.reached, held.high_water_mark.at.wall, may_start)
         }));
         assert!(then == step["then"], "seed {}: {step}\nRust: {then}", life["seed"]);
     }

@@ -93,7 +93,7 @@ impl Permit {
     /// Like `from_answer`, but also checks that the permit repeats the call's `Usher-Nonce`.
     pub(crate) fn from_call(answer: &Value, verifier: &Verifier, now: f64, nonce: &str) -> Result<Self, Error> {
         let permit = Self::from_answer(answer, verifier, now)?;
-        if permit.claims.nonce.as_ref().is_some_and(|repeated| repeated != nonce) {
+        if permit.claims.nonce.as_deref() != Some(nonce) {
             return Err(Error::signature("The permit answers another request: it was replayed."));
         }
         Ok(permit)
@@ -243,11 +243,6 @@ impl HeldPermit {
             self.high_water_mark = other.high_water_mark.clone();
         }
         self.stopped = self.stopped.or(other.stopped);
-    }
-
-    /// Whether the permit's offline time has not expired. Until then, the server cannot free the activation.
-    pub(crate) fn has_time(&self, now: &Reading) -> bool {
-        self.counted(now).reached < self.permit.expires_at()
     }
 
     /// The error of a permit that was stopped or has run out.

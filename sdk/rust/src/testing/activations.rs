@@ -65,6 +65,7 @@ impl Ledger {
                     hardware,
                     ..known.clone()
                 },
+                request,
                 now,
             );
         }
@@ -84,7 +85,7 @@ impl Ledger {
             since: now,
         };
         self.machines.push(machine.clone());
-        self.permit(&machine, now)
+        self.permit(&machine, request, now)
     }
 
     /// Answers a call below `/activations`.
@@ -100,7 +101,7 @@ impl Ledger {
             ("check", Some(at)) => {
                 let mut machine = self.machines[at].clone();
                 machine.hardware = hardware(request, machine.is_trial);
-                self.permit(&machine, now)
+                self.permit(&machine, request, now)
             }
             ("check", None) => {
                 let (status, mut problem) = problem(410, "ACTIVATION_ENDED");
@@ -130,7 +131,7 @@ impl Ledger {
             .collect()
     }
 
-    fn permit(&mut self, machine: &Activated, now: u64) -> Answer {
+    fn permit(&mut self, machine: &Activated, request: &Request, now: u64) -> Answer {
         let trial_end = machine.is_trial.then_some(machine.since + TRIAL);
         if trial_end.is_some_and(|end| now >= end) {
             return problem(403, "LICENSE_EXPIRED");
@@ -159,7 +160,7 @@ impl Ledger {
             is_trial: machine.is_trial,
             is_for_all_accounts: false,
             unlimited_meters: self.meters.unlimited(),
-            nonce: None,
+            nonce: Some(request.header("usher-nonce").unwrap_or_default().to_owned()),
             entitlements: self.entitlements.clone(),
         };
         let (permit, certificate) = match claims.expires_at {

@@ -9,7 +9,6 @@ from .._dates import parse_time
 from .._errors import ConnectionFailed, MeterLimitReached, MeterNotFound, Refused, TokenInvalid, UsherError
 from .._exchange import read_answer
 from .._http import CallFailed, Transport
-from .._problems import is_activation_lost
 from .account import Answer, Call
 from .balance import Balance
 from .hold import AMOUNT_MAX
@@ -67,8 +66,6 @@ def _balance(meter: Mapping[str, Any], name: str) -> Balance:
 
 
 def _explained(error: Refused, name: str) -> UsherError:
-    if error.http_status == 404 and error.code in ("NOT_FOUND", "INVALID_REQUEST") and not is_activation_lost(error):
-        return MeterNotFound("The license server is too old for meters.", remedy="Ask its operator to upgrade it.")
     if isinstance(error, MeterNotFound):
         error.message = f"The license has no meter {name}."
         return error._for_user(f"Your license does not include {name}. Contact the vendor.")

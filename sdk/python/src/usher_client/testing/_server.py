@@ -11,7 +11,7 @@ from collections import deque
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import TracebackType
-from typing import Any, Deque, Dict, Iterator, List, Mapping, Optional, Tuple, Type
+from typing import Any, Deque, Dict, Iterator, List, Mapping, Optional, Set, Tuple, Type
 from urllib.parse import unquote
 
 from .._api import aseat, seat
@@ -34,7 +34,6 @@ from ._vendor import Vendor
 
 LICENSE_KEY = "CODITECT-FAKE0-TEST0-FAKE0-TEST0-FAKE0-2JXMW"
 TRIAL_KEY = "CODITECT-FAKE0-TEST0-FAKE0-TEST0-DEM00-0Q4PB"
-_HEADERS_OF_0_4 = {"usher-product", "usher-nonce", "usher-hardware-candidates", "usher-all-accounts"}
 _METHODS = {"licenses/heartbeat": ("PUT",), "licenses/release": ("POST", "DELETE")}
 _FIELDS = {
     "activations/check": {"permit", "hardware_id", "client"},
@@ -109,7 +108,7 @@ class FakeUsher:
         self._needs_user = users
         self._guard = threading.Condition()
         self._sessions = Sessions(self._ledger, self._vendor, self.now, self._guard)
-        self._is_0_3 = False
+        self._ignored_headers: Set[str] = set()
         self._refusals: Deque[_Refusal] = deque()
         self._lost_answers = 0
         self._foreign: Dict[int, Answer] = {}
@@ -279,10 +278,10 @@ class FakeUsher:
         with self._guard:
             self._replay = Answer(0)
 
-    def answer_like_0_3(self) -> None:
-        """Act as a server of release 0.3, which a customer may still run: it reads neither product nor nonce."""
+    def ignore_header(self, name: str) -> None:
+        """Ignore a header of all later requests, as if a proxy had removed it."""
         with self._guard:
-            self._is_0_3 = True
+            self._ignored_headers.add(name.lower())
 
     def revoke_sessions(self) -> None:
         """End every session, as an operator does. The seats are lost at their next heartbeat."""
@@ -346,8 +345,8 @@ class FakeUsher:
         if self.latency_seconds:
             time.sleep(self.latency_seconds)
         with self._guard:
-            if self._is_0_3:
-                known = {name: value for name, value in request.headers.items() if name not in _HEADERS_OF_0_4}
+            if self._ignored_headers:
+                known = {name: value for name, value in request.headers.items() if name not in self._ignored_headers}
                 request = replace(request, headers=known)
             if request.node in self._foreign:
                 return self._foreign[request.node]

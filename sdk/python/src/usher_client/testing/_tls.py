@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-# The TLS certificates of clusters of version 0.1.0 lack this extension.
+# The certificates of private CAs often lack this extension.
 HAS_AUTHORITY_KEY_IDENTIFIER = True
 _DAY = datetime.timedelta(days=1)
 

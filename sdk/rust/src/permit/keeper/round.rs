@@ -4,12 +4,11 @@ use std::net::TcpStream;
 use std::time::Duration;
 
 use super::{ACTIVATION_ENDED, FLOATING, Keeper};
-use crate::clock::Reading;
 use crate::error::Error;
 use crate::exchange::Exchange;
 use crate::files::{KeptKey, NEXT_KEY_DELETED, PermitFiles};
 use crate::net::Transport;
-use crate::permit::calls::{self, Check, NOT_NEWER};
+use crate::permit::calls::{Check, NOT_NEWER};
 use crate::permit::{HeldPermit, Stop, reactivation};
 use crate::progress::Shared;
 use crate::protocol::State;
@@ -56,9 +55,7 @@ impl Keeper {
                 self.sync(&shared.clock).map_err(Failure::Ended)
             }
             Err(mut error) if error.is_refusal() && ENDING.contains(&error.code()) => {
-                if error.code() == ACTIVATION_ENDED
-                    && self.forget_kept_key(error.end_reason(), exchange, &shared.clock.now())
-                {
+                if error.code() == ACTIVATION_ENDED && self.forget_kept_key(error.end_reason()) {
                     error = error.followed_by(NEXT_KEY_DELETED);
                 }
                 if error.end_reason() == Some("deactivated") && !self.is_trial() {
@@ -114,26 +111,13 @@ impl Keeper {
 
     /// Deletes the saved keys if a person ended the activation. Otherwise a later start would activate again. Returns
     /// whether a next key was deleted.
-    fn forget_kept_key(&mut self, reason: Option<&str>, exchange: &mut Exchange, now: &Reading) -> bool {
+    fn forget_kept_key(&mut self, reason: Option<&str>) -> bool {
         let (Some(kept), Some(stored)) = (&self.kept_key, &self.stored) else {
             return false;
         };
-        self.has_forgotten_key = match (kept.read(), reason) {
-            (None, _) => reason == Some("deactivated") && !self.is_trial() && kept.has_any(),
-            (Some(key), _) if !stored.is_of(&key) => false,
-            (_, Some(reason)) => !matches!(reason, "freed" | FLOATING),
-            // Servers before 0.4.0 send no reason, so guess. The server frees an activation automatically only after
-            // its permit has expired. If listing the machines is forbidden, the license may have moved to a floating
-            // plan.
-            (Some(key), None) => {
-                let timeout = Duration::from_secs_f64(self.timeout);
-                let list = |transport: &mut Transport, index, _| calls::list(transport, index, timeout, (&key, None));
-                self.held.has_time(now)
-                    && !exchange
-                        .transport
-                        .round(list)
-                        .is_err_and(|error| error.code() == "FORBIDDEN")
-            }
+        self.has_forgotten_key = match kept.read() {
+            None => reason == Some("deactivated") && !self.is_trial() && kept.has_any(),
+            Some(key) => stored.is_of(&key) && !matches!(reason, None | Some("freed" | FLOATING)),
         };
         self.has_forgotten_key && kept.give_up().inspect_err(|error| warning!("{error}")).unwrap_or(false)
     }
@@ -146,7 +130,6 @@ impl Keeper {
         };
         let check = Check {
             last: &self.held.permit,
-            age: self.held.age(&shared.clock.now()),
             verifier: &exchange.verifier,
             facts: &exchange.facts,
             clock: &shared.clock,
