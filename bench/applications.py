@@ -2,9 +2,8 @@
 
     .venv/bin/python bench/applications.py USHER [--before USHER ...] [--only PART] [--applications N ...] [--out FILE]
 
-`steady` raises the number of applications until a heartbeat is missed or late: for SDKs that leave their connections
-open, and for those that close them. `failover` kills the leader, and `outage` stops all nodes for ten minutes. USHER
-makes the load for all builds.
+`steady` raises the number of applications until a heartbeat is missed or late. `failover` kills the leader, and
+`outage` stops all nodes for ten minutes. USHER makes the load for all builds.
 """
 
 from __future__ import annotations
@@ -24,14 +23,12 @@ from usher_kit import Cluster, Json, cluster_on_disk, environment, expect
 from usher_kit.figures import origin_of, record, samples
 
 INTERVAL = 300
-# Longer than `limits.idle_seconds`, so that connections which are left open reach their full number.
 STEADY_SECONDS = 90
 AWAY_SECONDS = 600
 STEPS = (50_000, 100_000, 200_000, 300_000, 400_000, 500_000, 750_000, 1_000_000)
 # The load during the fault tests, which two slow cores can also serve.
 APPLICATIONS_IN_FAULTS = 100_000
 PARTS = ("steady", "failover", "outage")
-CONNECTIONS = ("leave", "close")
 
 # Injects a fault, and returns the time from which the applications can be served again.
 Fault = Callable[[Cluster], float]
@@ -67,15 +64,15 @@ def bytes_written(folder: Path) -> int:
     return 512 * int(counters.read_text().split()[6])
 
 
-def run(usher: Path, build: Path, connection: str, applications: int, seconds: int, fault: Fault | None = None) -> Json:
+def run(usher: Path, build: Path, applications: int, seconds: int, fault: Fault | None = None) -> Json:
     """One measurement on a new cluster."""
-    tell(f"{build}: {applications} applications that {connection} their connections")
+    tell(f"{build}: {applications} applications")
     with cluster_on_disk(build) as cluster:
         cluster.use_tls()
         words = [
             *(usher, "bench", "live", "--license-key", cluster.facts["bulk_license_key"], "-o", "json"),
             *("--sessions", applications, "--interval", f"{INTERVAL}s", "--duration", f"{seconds}s"),
-            *("--connection", connection, "--clients", 256),
+            *("--connection", "close", "--clients", 256),
             *("--ops-url", ",".join(node["ops"] for node in cluster.facts["nodes"])),
         ]
         pipe, variables = subprocess.PIPE, environment() | cluster.variables
@@ -115,14 +112,14 @@ def costs(cluster: Cluster, told: Json, written_before: int) -> Json:
     }
 
 
-def measure(usher: Path, build: Path, connection: str, part: str, applications: list[int] | None) -> list[Json]:
+def measure(usher: Path, build: Path, part: str, applications: list[int] | None) -> list[Json]:
     """Runs one part of the benchmark. `steady` adds load until a run has a late or missed heartbeat."""
     if part in FAULTS:
         fault, seconds = FAULTS[part]
-        return [run(usher, build, connection, it, seconds, fault) for it in applications or [APPLICATIONS_IN_FAULTS]]
+        return [run(usher, build, it, seconds, fault) for it in applications or [APPLICATIONS_IN_FAULTS]]
     runs = []
     for count in applications or STEPS:
-        runs.append(run(usher, build, connection, count, STEADY_SECONDS))
+        runs.append(run(usher, build, count, STEADY_SECONDS))
         if any(runs[-1][harm] for harm in ("errors", "late")):
             break
     return runs
@@ -132,22 +129,19 @@ def main() -> None:
     parser = arguments_of(__doc__, has_out=True)
     parser.add_argument("--before", type=Path, nargs="+", default=[], help="other builds, measured afterwards")
     parser.add_argument("--only", choices=PARTS)
-    parser.add_argument("--connection", choices=CONNECTIONS, help="only this kind of SDK")
     parser.add_argument("--applications", type=int, nargs="+", help="these numbers instead of the usual ones")
     arguments = parser.parse_args()
     usher, figures = arguments.usher, []
     origin = origin_of(usher)
     for part in [arguments.only] if arguments.only else PARTS:
-        for connection in [arguments.connection] if arguments.connection else CONNECTIONS:
-            for build in [usher, *arguments.before]:
-                runs = measure(usher, build, connection, part, arguments.applications)
-                figures.append({"part": part, "connection": connection, "build": str(build), "runs": runs})
-                print(json.dumps(figures[-1]), flush=True)
-                write_results(arguments.out, figures)
-                # Record only the runs that leave connections open, as most deployed SDKs do. Failed calls are part of
-                # the measurement, so they do not count as errors.
-                if (build, connection) == (usher, "leave"):
-                    record(f"bench-applications {part}", origin, {"runs": runs}, errors=0)
+        for build in [usher, *arguments.before]:
+            runs = measure(usher, build, part, arguments.applications)
+            figures.append({"part": part, "build": str(build), "runs": runs})
+            print(json.dumps(figures[-1]), flush=True)
+            write_results(arguments.out, figures)
+            if build == usher:
+                # Failed calls are part of the measurement, so they do not count as errors.
+                record(f"bench-applications {part}", origin, {"runs": runs}, errors=0)
 
 
 if __name__ == "__main__":

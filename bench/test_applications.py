@@ -5,30 +5,15 @@ import json
 import socket
 import ssl
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 import usher_client
 from harness import large_license
-from usher_kit import Json, Node, until
-from usher_kit.released import extract
+from usher_kit import Json, Node
 
 LIMIT = 20
-
-# Holds a seat with the SDK in the first argument, and does one step for each line.
-APPLICATION = """
-import sys
-sys.path.insert(0, sys.argv[1])
-import usher_client
-settings = dict(zip(("license_key", "url", "root", "ca_file"), sys.argv[2:]), state_dir="state")
-with usher_client.seat(**settings) as seat:
-    input(f"{usher_client.__version__}\\n")
-    seat.refresh()
-    input("renewed\\n")
-print(usher_client.doctor(**settings))
-"""
 
 
 class Server(Node):
@@ -69,27 +54,12 @@ def test_idle_connections_do_not_block_new_acquires(node: Server, tmp_path: Path
         connection.close()
 
 
-def test_the_node_closes_connections_that_an_old_sdk_leaves_open(node: Server, tmp_path: Path) -> None:
-    extract("6fedc51", tmp_path, "sdk/python/src")
-    program = [sys.executable, "-u", "-c", APPLICATION, "sdk/python/src", *node.given.values()]
-    with subprocess.Popen(program, cwd=tmp_path, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as running:
-        assert running.stdout
-        for expected in ("0.4.0\n", "renewed\n"):
-            assert running.stdout.readline() == expected
-            # The timeout is short, because after 75 s the node would close the connection anyway.
-            until(lambda: metric(node, "connections_open") == 1, "only the connection for the metrics is open", 30)
-            print(file=running.stdin, flush=True)
-        assert "certificate" in running.stdout.read()
-    assert (running.returncode, node.live_sessions()) == (0, 0)
-
-
 @pytest.mark.parametrize("options", [("close",), ("close", "--resume-tls"), ("leave",)], ids=" ".join)
 def test_bench_can_open_a_new_connection_for_each_call(node: Server, options: tuple[str, ...]) -> None:
     key = ("--license-key", node.given["license_key"])
     calls = ("--clients", 2, "--warmup", "0s", "--mix", "acquire", "--count", 3 * LIMIT)
     (run,) = node.command("bench", *key, *calls, "--connection", *options)["runs"]
     assert (run["errors"], run["answers"] >= 3 * LIMIT) == ({}, True)
-    # The node closes an old SDK's connection after an acquire, but not after a release.
     assert (metric(node, "connections_evicted_total") > 0) == (options[0] == "leave")
 
 

@@ -18,9 +18,9 @@ pub enum AfterCall {
     /// Reuses the connection for the next call, as a load balancer does.
     #[default]
     Keep,
-    /// Closes the connection, as SDKs do from 0.5.0 on.
+    /// Closes the connection, as the SDKs do.
     Close,
-    /// Leaves the connection open but never uses it again, as SDKs do up to 0.4.0.
+    /// Leaves the connection open but never uses it again.
     Leave,
 }
 
@@ -33,12 +33,11 @@ impl AfterCall {
         }
     }
 
-    /// The user agent of an SDK that behaves like this. Servers recognise it.
+    /// The user agent of a client that stands for an SDK.
     pub(crate) const fn user_agent(self) -> Option<&'static str> {
         match self {
             Self::Keep => None,
-            Self::Close => Some(concat!("usher-client-python/", env!("CARGO_PKG_VERSION"))),
-            Self::Leave => Some("usher-client-python/0.4.0"),
+            Self::Close | Self::Leave => Some(concat!("usher-client-python/", env!("CARGO_PKG_VERSION"))),
         }
     }
 }
