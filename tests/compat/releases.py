@@ -30,3 +30,8 @@ RELEASES = [
 def commits(data_format_max: int | None = None) -> list[str]:
     """The short commit hashes of the releases, oldest first."""
     return [one.commit for one in RELEASES if data_format_max is None or one.data_format <= data_format_max]
+
+
+def with_kept_interface() -> list[str]:
+    """The short commit hashes of the releases whose programs must keep working: 0.5.0 and later."""
+    return [one.commit for one in RELEASES if one.data_format >= 5]

@@ -206,8 +206,7 @@ def missing(old: dict[str, Any], new: dict[str, Any], usher: str) -> Iterator[st
         else:
             yield f"sdk: {name}"
     yield from (f"sdk: variable {variable}" for variable in lacks(old["sdk"]["env"], new["sdk"]["env"]))
-    # The recordings of releases before 0.3.0 do not include the other SDKs.
-    yield from missing_in_sdks(old.get("other_sdks", {}), new["other_sdks"])
+    yield from missing_in_sdks(old["other_sdks"], new["other_sdks"])
 
 
 def missing_in_sdks(old: dict[str, list[str]], new: dict[str, list[str]]) -> Iterator[str]:

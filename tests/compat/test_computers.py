@@ -1,4 +1,4 @@
-"""The Python SDK of release 0.3.0 and this one, on one computer."""
+"""The Python SDK of release 0.5.0 and this one, on one computer."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from usher_client.testing import hardware
 from usher_kit import REPOSITORY, Cluster, Json
 from usher_kit.released import extract
 
-RELEASE = "7f370ce"
+RELEASE = "f7429d7"
 MACHINES = json.loads((REPOSITORY / "tests/vectors/hardware.json").read_text(encoding="utf-8"))["cases"]
 # Prints the claim `hw` that a permit gets on each machine.
 MEASURE = """
@@ -39,7 +39,7 @@ def released(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def run(sdk: Path, source: str, given: object) -> Any:
     start = "import json, sys, usher_client\nfrom usher_client import testing\ngiven = json.loads(sys.argv[1])\n"
-    check = "assert usher_client.__version__ == '0.3.0'\n"
+    check = "assert usher_client.__version__ == '0.5.0'\n"
     return json.loads(
         subprocess.check_output([sys.executable, "-c", start + check + source, json.dumps(given)], cwd=sdk)
     )
@@ -56,7 +56,7 @@ def build(root: Path, files: Json) -> None:
             (root / name).chmod(int(said["mode"], 8))
 
 
-def test_permits_issued_to_sdk_0_3_0_stay_valid_on_every_kind_of_hardware(released: Path, tmp_path: Path) -> None:
+def test_permits_issued_to_sdk_0_5_0_stay_valid_on_every_kind_of_hardware(released: Path, tmp_path: Path) -> None:
     machines = [(tmp_path / str(number), case.get("env", {})) for number, case in enumerate(MACHINES)]
     for (root, _), case in zip(machines, MACHINES):
         build(root, case["files"])
@@ -66,7 +66,7 @@ def test_permits_issued_to_sdk_0_3_0_stay_valid_on_every_kind_of_hardware(releas
         assert parts.has_permit("lic_1", hw), case["name"]
 
 
-def test_sdk_0_3_0_and_the_current_sdk_can_share_a_state_folder(released: Path, binary: Path, tmp_path: Path) -> None:
+def test_sdk_0_5_0_and_the_current_sdk_can_share_a_state_folder(released: Path, binary: Path, tmp_path: Path) -> None:
     with Cluster(binary, tmp_path / "cluster") as cluster:
         cluster.command("product", "create", "studio")
         cluster.command("plan", "create", "studio", "home", "--seat", "activation", "--seats", 1)

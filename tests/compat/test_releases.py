@@ -7,14 +7,19 @@ import re
 import pytest
 from usher_kit import REPOSITORY
 
-from .releases import RELEASES, Release, commits
+from .releases import RELEASES, Release, commits, with_kept_interface
 
 
 @pytest.mark.parametrize(
-    "pattern", ["tests/compat/surface-*.json.gz", "tests/compat/data-*.tgz", "ledger/tests/released/*.record"]
+    ("pattern", "listed"),
+    [
+        ("tests/compat/surface-*.json.gz", with_kept_interface()),
+        ("tests/compat/data-*.tgz", commits()),
+        ("ledger/tests/released/*.record", commits()),
+    ],
 )
-def test_recorded_files_exist_for_exactly_the_listed_releases(pattern: str) -> None:
-    assert set(REPOSITORY.glob(pattern)) == {REPOSITORY / pattern.replace("*", commit) for commit in commits()}
+def test_recorded_files_exist_for_exactly_the_listed_releases(pattern: str, listed: list[str]) -> None:
+    assert set(REPOSITORY.glob(pattern)) == {REPOSITORY / pattern.replace("*", commit) for commit in listed}
 
 
 @pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.version)

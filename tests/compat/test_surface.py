@@ -1,4 +1,4 @@
-"""This build has the surface of every release, and surface.py names each kind of break.
+"""This build has the surface that the manual of 0.5.0 shows, and surface.py names each kind of break.
 
 The breaks are made in copies of the binary, the OpenAPI document and the SDKs.
 """
@@ -12,11 +12,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from usher_kit.released import extract
 
 from . import sdk_surface, surface
-from .releases import commits
+from .releases import with_kept_interface
 
 pytestmark = pytest.mark.loopback_only
+
+# What was removed on purpose: a line of the report, and the name that no release's manual may show.
+REMOVED = {"sdk: FakeUsher.answer_like_0_3": "answer_like_0_3"}
 
 
 def recorded(commit: str) -> dict[str, Any]:
@@ -28,9 +32,18 @@ def built(binary: Path) -> dict[str, Any]:
     return surface.surface(str(binary))
 
 
-@pytest.mark.parametrize("commit", commits())
+@pytest.mark.parametrize("commit", with_kept_interface())
 def test_no_public_interface_of_an_earlier_release_is_missing(binary: Path, built: dict[str, Any], commit: str) -> None:
-    assert list(surface.missing(recorded(commit), built, str(binary))) == []
+    assert [line for line in surface.missing(recorded(commit), built, str(binary)) if line not in REMOVED] == []
+
+
+@pytest.mark.parametrize("commit", with_kept_interface())
+def test_no_removed_name_is_in_the_manual_of_an_earlier_release(commit: str, tmp_path: Path) -> None:
+    extract(commit, tmp_path, "docs", "README.md", "sdk/*.md")
+    pages = [*tmp_path.rglob("*.md"), tmp_path / "docs/openapi.json"]
+    manual = "\n".join(page.read_text(encoding="utf-8") for page in pages)
+    assert "FakeUsher" in manual
+    assert [name for name in REMOVED.values() if name in manual] == []
 
 
 def renamed(source: Path, folder: Path, names: dict[str, str]) -> Path:
@@ -64,7 +77,7 @@ def reported(binary: Path, tmp_path_factory: pytest.TempPathFactory) -> list[str
         patch.setattr(surface, "OPENAPI", renamed(surface.OPENAPI, folder, in_document))
         patch.setattr(surface, "STREAMS", [renamed(surface.STREAMS[0], folder, {'"changes"': '"changed"'})])
         patch.setattr(surface, "SDK", sdk)
-        return list(surface.missing(recorded(commits()[0]), surface.surface(usher), usher))
+        return list(surface.missing(recorded(with_kept_interface()[0]), surface.surface(usher), usher))
 
 
 @pytest.mark.parametrize(
@@ -135,7 +148,7 @@ def reported_in_sdks(binary: Path, tmp_path_factory: pytest.TempPathFactory) -> 
     checkout = copy_sdks(tmp_path_factory.mktemp("sdks"))
     for folder, old, new, _ in SDK_BREAKS:
         edit(checkout / "sdk" / folder, old, new)
-    released = recorded("7f370ce")
+    released = recorded(with_kept_interface()[0])
     return list(surface.missing(released, {**released, "other_sdks": sdk_surface.lines(checkout)}, str(binary)))
 
 
@@ -179,7 +192,7 @@ def test_sdk_comparison_fails_on_a_source_file_with_a_syntax_error(tmp_path: Pat
         sdk_surface.lines(tmp_path)
 
 
-@pytest.mark.parametrize("commit", [commit for commit in commits() if "other_sdks" in recorded(commit)])
+@pytest.mark.parametrize("commit", with_kept_interface())
 def test_each_released_c_header_matches_its_recorded_interface(commit: str) -> None:
     header = surface.CHECKOUT / "sdk/c/tests/released" / commit / "usher.h"
     assert sorted(set(sdk_surface.c.lines(header))) == recorded(commit)["other_sdks"]["c"]
