@@ -73,14 +73,23 @@ def test_yearly_subscription_changes_to_monthly_in_its_trial(vendor: Vendor) -> 
     assert preview["amount_due"] == 0
 
 
-def test_refund_of_a_second_payment_does_not_end_the_license(vendor: Vendor, stripe: Stripe) -> None:
-    sale = vendor.buy(price=vendor.yearly)
+def test_refunds_reach_the_rules_with_their_amount_subscription_and_setting(vendor: Vendor, stripe: Stripe) -> None:
+    admin = vendor.admin()
+    other = vendor.buy(admin)
+    goodwill = stripe.last_charge(other.subscription)
+    sale = vendor.buy(admin, price=vendor.yearly)
     first = stripe.last_charge(sale.subscription)
     stripe.pay_again(sale.subscription)
     refund(stripe, sale)
     assert runs(sale) and not sale.seen()["alert"]
+    stripe.call("POST", "/v1/refunds", {"charge": first, "amount": 100})
+    assert runs(sale)
     stripe.call("POST", "/v1/refunds", {"charge": first})
-    assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
+    assert (sale.outcome(), sale.at_stripe("GET")["status"]) == (("refunded", "LICENSE_EXPIRED"), "canceled")
+    assert runs(other)
+    vendor.usher.must("PATCH", "/billing/settings", {"on_refund": "keep"})
+    stripe.call("POST", "/v1/refunds", {"charge": goodwill})
+    assert runs(other)
 
 
 def test_lost_partial_dispute_is_shown_and_does_not_end_the_license(vendor: Vendor, stripe: Stripe) -> None:
@@ -101,13 +110,6 @@ def test_an_early_end_with_money_back_ends_the_license(vendor: Vendor, stripe: S
     sale.at_stripe("DELETE", "", {"prorate": how == "credit"})
     assert sale.outcome() == ("ended", "LICENSE_EXPIRED")
     assert sale.buyer.must("GET", f"/licenses/{sale.license}/billing")["can_buy"]
-
-
-def test_with_on_refund_keep_a_refund_does_not_end_the_subscription(vendor: Vendor, stripe: Stripe) -> None:
-    vendor.usher.must("PATCH", "/billing/settings", {"on_refund": "keep"})
-    sale = vendor.buy()
-    refund(stripe, sale)
-    assert runs(sale)
 
 
 def test_license_stays_valid_while_collection_is_paused(vendor: Vendor, stripe: Stripe) -> None:

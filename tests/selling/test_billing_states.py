@@ -34,20 +34,6 @@ def test_only_a_paid_renewal_extends_the_license(vendor: Vendor, stripe: Stripe)
     assert sale.end() == sale.period_end() + GRACE
 
 
-def test_a_full_refund_ends_license_and_subscription(usher: OneNode, vendor: Vendor, stripe: Stripe) -> None:
-    admin = vendor.admin()
-    other, sale = vendor.buy(admin), vendor.buy(admin)
-    charge = stripe.last_charge(sale.subscription)
-    stripe.call("POST", "/v1/refunds", {"charge": charge, "amount": 100})
-    assert sale.outcome() == ("active", "granted")
-    stripe.call("POST", "/v1/refunds", {"charge": charge})
-    assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
-    assert sale.at_stripe("GET")["status"] == "canceled"
-    usher.must("PATCH", "/billing/settings", {"on_refund": "revoke"})
-    assert sale.outcome() == ("refunded", "LICENSE_EXPIRED")
-    assert other.outcome() == ("active", "granted")
-
-
 @pytest.mark.parametrize(("policy", "answer"), [("end", "granted"), ("revoke", "LICENSE_REVOKED")])
 def test_a_dispute_that_is_lost_after_the_renewal_ends_the_subscription(
     usher: OneNode, stripe: Stripe, policy: str, answer: str

@@ -46,19 +46,20 @@ def test_payment_after_a_pause_begins_one_new_period(vendor: Vendor, days: int, 
     assert pages(sale) == (7, sale.period_end())
 
 
-@pytest.mark.parametrize("period", ["year", "never"])
-def test_month_that_is_paid_after_a_pause_refills_no_longer_period(vendor: Vendor, period: str) -> None:
+def test_month_that_is_paid_after_a_pause_refills_no_longer_period(vendor: Vendor) -> None:
     shop, stripe = TopUpShop(vendor), vendor.stripe
-    shop.set_meters("pro", pages={"allowance": 500, "period": period}, scans={"allowance": 5})
+    longer = {"pages": {"allowance": 500, "period": "year"}, "prints": {"allowance": 500, "period": "never"}}
+    shop.set_meters("pro", **longer, scans={"allowance": 5})
     stripe.advance(-10 * DAY)
     sale = vendor.buy(shop.buyer)
-    shop.spend(sale.key, 500)
+    for meter in longer:
+        shop.spend(sale.key, 500, meter)
     sale.at_stripe("POST", "/pause", {"bill_for.unused_time_from.type": "none"})
     stripe.advance(10 * DAY)
     sale.at_stripe("POST", "/resume")
     vendor.settle()
-    longer, monthly = vendor.usher.must("GET", f"/licenses/{sale.license}/meters")["items"]
-    assert (longer["used"], seconds(monthly["resets_at"])) == (500, sale.period_end())
+    yearly, lifetime, monthly = vendor.usher.must("GET", f"/licenses/{sale.license}/meters")["items"]
+    assert (yearly["used"], lifetime["used"], seconds(monthly["resets_at"])) == (500, 500, sale.period_end())
 
 
 def test_first_payment_after_a_trial_at_stripe_begins_a_new_period(vendor: Vendor) -> None:

@@ -47,11 +47,11 @@ class TopUpShop(Shop):
         self.vendor.settle()
         return sorted(each["left"] for each in self.vendor.usher.must("GET", f"/licenses/{license}/top-ups")["items"])
 
-    def spend(self, key: str, amount: int) -> None:
+    def spend(self, key: str, amount: int, meter: str = "pages") -> None:
         seat = Client(self.usher.urls).must(
             "POST", "/licenses/acquire", {"license_key": key, "hardware_id": "one-desk"}
         )
-        self.usher.must("POST", "/meters/spend", {"token": seat["signed_token"], "meter": "pages", "amount": amount})
+        self.usher.must("POST", "/meters/spend", {"token": seat["signed_token"], "meter": meter, "amount": amount})
 
     def sync(self) -> None:
         self.usher.must("POST", "/billing/sync", {"full": True})
