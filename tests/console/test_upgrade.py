@@ -18,7 +18,7 @@ from .servers import Server
 def upgraded(binary, tmp_path):
     """A server with backups, on the data of the previous release."""
     with Node(binary, tmp_path / "upgraded", tls=False) as node:
-        with tarfile.open(REPOSITORY / "tests/compat/data-53e2513.tgz") as archive:
+        with tarfile.open(REPOSITORY / "tests/compat/data-f7429d7.tgz") as archive:
             archive.extractall(node.home, filter="tar")
         key = node.command("backup", "key", "--out", "key")["recovery_key"]
         facts = node.start_dev("--set=backup.destination=backups", f"--set=backup.recovery_key={key}")
@@ -92,18 +92,6 @@ def test_an_owner_makes_a_backup_and_finishes_an_upgrade(server, upgraded, tab):
     tab.refresh_until_hidden(tab.text("Upgrade in progress"))
     wait_for_backups(upgraded, requested=1)
     assert len(list(backups.iterdir())) > files_before
-
-
-def test_a_license_is_extended_before_the_upgrade_is_finished(upgraded, tab):
-    license = upgraded.sell("Renewed", "Early Ltd", seats=1)
-    upgraded.must("POST", f"/licenses/{license['id']}/extend", {"expires_at": "2091-02-28T23:59:59.999Z"})
-    # A node of release 0.2.0 answers this call with 404.
-    tab.page.route("**/time-zone", lambda route: route.fulfill(status=404))
-
-    tab.open_with_token(f"{upgraded.url}/licenses/{license['id']}", upgraded.token)
-    tab.press("Extend")
-    tab.press("Save")
-    tab.sees("license ends on 29 Feb 2092")
 
 
 def test_the_console_loads_during_an_upgrade_although_most_nodes_lack_its_files(server, tab):
