@@ -58,8 +58,8 @@ pub(crate) fn with_borrow_days(mut entitlements: Entitlements, days: Option<u64>
     entitlements
 }
 
-/// Requires confirmation for a change that makes entitlements too large for SDKs before 0.3.0. `licenses` is the number
-/// of affected licenses.
+/// Requires confirmation for a change that makes entitlements too large for plain clients, which send no
+/// `Usher-Protocol`. `licenses` is the number of affected licenses.
 pub(crate) fn check_confirmed(licenses: usize, is_confirmed: bool) -> Result<(), ApiError> {
     if licenses == 0 || is_confirmed {
         return Ok(());
@@ -72,7 +72,7 @@ pub(crate) fn check_confirmed(licenses: usize, is_confirmed: bool) -> Result<(),
     Err(ApiError::field(
         "confirm_large_entitlements",
         format!(
-            "the entitlements of {which} would exceed {} bytes, so applications with an SDK before 0.3.0 would be \
+            "the entitlements of {which} would exceed {} bytes, so clients that accept only small tokens would be \
              refused; confirm this, or shorten the entitlements",
             TokenLimits::SMALL.bytes
         ),

@@ -3,7 +3,6 @@
 use ledger::Ledger;
 use ledger::catalogue::{HolderPolicy, OfflineMode, Plan};
 use ledger::outcome::Rejection;
-use ledger::sharing::{UnitTerms, is_simple_name};
 use serde_json::{Map, Value};
 use usher_api::FieldError;
 use usher_api::counting::LicenseKind;
@@ -91,26 +90,17 @@ impl Given {
                 .is_some_and(|units| units.default_use.is_none()),
         );
         let is_trial = settings.activation.is_some_and(|terms| terms.trial.is_some());
-        let has_new_names = |field: &str| {
-            let is_in_field = |units: &UnitTerms, name: &str| units.units.contains_key(name) == (field == "units");
-            let mut units = settings.units.iter();
-            units.any(|units| {
-                units
-                    .names()
-                    .any(|name| !is_simple_name(name) && is_in_field(units, name))
-            })
-        };
         let problem = |field: &str| {
             Some(match settings.activation {
                 Some(_) if OF_SESSIONS.contains(&field) => {
-                    "has no effect on activations, except with an SDK before 0.3.0; `offline_for_seconds` and \
+                    "has no effect on activations, except for clients without an SDK; `offline_for_seconds` and \
                      `check_every_seconds` apply to them"
                 }
                 _ if field == "computers_per_user" && terms.holder != HolderPolicy::SystemUser => {
                     "has no effect unless `holder` is system_user"
                 }
                 None if field == "holder" && terms.holder.counts_system_users() => {
-                    "does not apply to applications with an SDK before 0.4.0, which are counted by computer"
+                    "does not apply to clients that send no system user, which are counted by computer"
                 }
                 Some(_) if is_trial && NOT_OF_TRIALS.contains(&field) => "has no effect on a trial",
                 None if terms.offline == OfflineMode::Strict && field == "grace_seconds" => {
@@ -121,9 +111,6 @@ impl Given {
                 }
                 None if field == "units" && needs_use && !is_new => {
                     "refuses every start that names no units; give `default_use` if applications do not name them yet"
-                }
-                None if matches!(field, "units" | "counted_features") && has_new_names(field) => {
-                    "has a name that SDKs before 0.4.0 cannot send; they need 1 to 32 of a-z, 0-9, _ and -, beginning with a letter"
                 }
                 _ => return None,
             })

@@ -145,8 +145,8 @@ plan_fields!(plan_request {
         #[serde(default)]
         #[schema(max_items = 256)]
         remove_entitlements: Vec<EntitlementName>,
-        /// Confirms a change that makes the entitlements of a license exceed 256 bytes. Applications with an SDK before
-        /// 0.3.0 are then refused.
+        /// Confirms a change that makes the entitlements of a license exceed 256 bytes. Clients that accept only small
+        /// tokens are then refused.
         #[serde(default)]
         confirm_large_entitlements: bool,
     }

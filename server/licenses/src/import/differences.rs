@@ -264,8 +264,9 @@ impl<'a> Comparison<'a> {
         let plan = self.ledger.plan(plan)?;
         let after = merged(&plan.terms.entitlements, own);
         let fits = TokenLimits::SMALL.holds(&self.ledger.product(plan.product)?.code, &plan.code, &after);
-        (!fits && self.ledger.fits_small_token(self.stored.id))
-            .then_some("SDKs before 0.3.0 would be refused; confirm this with `usher license update`")
+        (!fits && self.ledger.fits_small_token(self.stored.id)).then_some(
+            "clients that accept only small tokens would be refused; confirm this with `usher license update`",
+        )
     }
 
     /// Compares the license's additional dates, and returns them with the applicable differences applied.

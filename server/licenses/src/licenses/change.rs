@@ -50,7 +50,7 @@ pub(crate) struct LicenseChange {
     #[serde(default)]
     #[schema(max_items = 256)]
     remove_entitlements: Vec<EntitlementName>,
-    /// Confirms a change that makes the entitlements exceed 256 bytes. Applications with an SDK before 0.3.0 are then
+    /// Confirms a change that makes the entitlements exceed 256 bytes. Clients that accept only small tokens are then
     /// refused.
     #[serde(default)]
     confirm_large_entitlements: bool,
