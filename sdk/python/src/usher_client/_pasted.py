@@ -79,38 +79,19 @@ def read_file(path: Path, what: str) -> str:
 
 
 def decode(raw: bytes, what: str) -> str:
-    """Decode a file's bytes: UTF-8, or UTF-16 and UTF-32 as Windows editors save them."""
-    encoding = _encoding(raw)
+    """Decode a file's bytes by their byte order mark, else as UTF-8."""
+    encoding = "utf-16" if raw.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig"
     try:
         text = raw.decode(encoding)
     except UnicodeDecodeError:
-        if encoding == "utf-8":
+        if not raw.startswith((codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
             refuse("not_utf8", f"{what} is not saved as UTF-8. Open it in an editor and save it as UTF-8.")
-        refuse("damaged", f"{what} is saved as {encoding.upper()}, and a part of it is damaged. Save it as UTF-8.")
+        refuse("damaged", f"{what} is not valid in the encoding that its byte order mark names. Save it as UTF-8.")
     if "\0" in text:
-        refuse("binary", f"{what} is not a text file.")
+        refuse(
+            "binary", f"{what} is not a text file, or is UTF-32, or UTF-16 without a byte order mark. Save it as UTF-8."
+        )
     return text
-
-
-def _encoding(raw: bytes) -> str:
-    boms = (
-        (codecs.BOM_UTF8, "utf-8-sig"),
-        # Test UTF-32 first, because its byte order mark begins with that of UTF-16.
-        (codecs.BOM_UTF32_LE, "utf-32"),
-        (codecs.BOM_UTF32_BE, "utf-32"),
-        (codecs.BOM_UTF16_LE, "utf-16"),
-        (codecs.BOM_UTF16_BE, "utf-16"),
-    )
-    for bom, encoding in boms:
-        if raw.startswith(bom):
-            return encoding
-    # Without a byte order mark, detect UTF-16 by the zero byte in each ASCII character.
-    if len(raw) >= 4 and len(raw) % 2 == 0:
-        if not any(raw[1:8:2]) and all(raw[0:8:2]):
-            return "utf-16-le"
-        if not any(raw[0:8:2]) and all(raw[1:8:2]):
-            return "utf-16-be"
-    return "utf-8"
 
 
 # Values of one line.
