@@ -5,16 +5,26 @@
 set -euo pipefail
 oldest=5
 
-# Prints the data format of a process. Its lock file shows the data directory, wherever that is configured.
-format_of() {
+# Prints the data directory of a process. Its lock file shows it, wherever it is configured.
+data_of() {
     local file
     for file in "/proc/$1/fd"/*; do
         file=$(readlink "$file") || continue
         if [[ $file == */LOCK ]]; then
-            sed -n '2s/^format \([0-9][0-9]*\)$/\1/p' "/proc/$1/root$(dirname "$file")/FORMAT"
+            echo "/proc/$1/root$(dirname "$file")"
             return
         fi
     done
+}
+
+# A single server migrates by itself, but only if a copy of its data fits, with 64 MiB to spare.
+check_space() {
+    local needed free
+    needed=$(($(du --summarize --apparent-size --block-size=1M "$1/" | cut -f 1) + 64))
+    free=$(df --output=avail --block-size=1M "$1/" | tail -n 1)
+    [ "$free" -ge $needed ] && return
+    echo "error: the upgrade copies the data of $unit, which needs $needed MiB of free space. Nothing was installed." >&2
+    exit 1
 }
 
 # Prints the number of nodes in the cluster of a process. Every release reports it at /metrics, without a token.
@@ -48,11 +58,12 @@ for unit in $(systemctl list-units --type=service --state=active,activating,relo
     pid=$(systemctl show --property=MainPID --value -- "$unit")
     [ "$pid" != 0 ] || continue
     # A server that still waits for its cluster has no data.
-    format=$(format_of "$pid" 2> /dev/null) || true
+    data=$(data_of "$pid" 2> /dev/null) || true
+    format=$(sed -n '2s/^format \([0-9][0-9]*\)$/\1/p' "$data/FORMAT" 2> /dev/null) || true
     [ "${format:-$oldest}" -lt $oldest ] || continue
     members=$(members_of "$pid" "$program" 2> /dev/null) || true
     case $members in
-        1) ;;
+        1) check_space "$data" ;;
         '' | 0) refuse "$unit runs with cluster version $format, and did not report whether it has peers" ;;
         *) refuse "$unit runs with cluster version $format, in a cluster of $members nodes" ;;
     esac
