@@ -23,13 +23,13 @@ const AGAIN: &str = "Remove the setting. If you need a recovery, run `usher clus
 
 /// Applies the setting `recover.epoch` before a node starts. Each value is evaluated only once, even if the setting
 /// stays. Otherwise a service manager would retry a refused recovery at each restart, until the other nodes happen to
-/// be down.
+/// be down. Returns whether an epoch has begun.
 pub async fn follow_setting(
     epoch: Option<u64>,
     identity: &Identity,
     platform: &Platform,
     config: &ServerConfig,
-) -> Result<()> {
+) -> Result<bool> {
     match epoch {
         Some(number) => {
             Recovery::open(identity, platform.clone(), config)
@@ -37,7 +37,10 @@ pub async fn follow_setting(
                 .begin_once(number)
                 .await
         }
-        None => Ok(marker_files::remove(&platform.disk, SPENT).await?),
+        None => {
+            marker_files::remove(&platform.disk, SPENT).await?;
+            Ok(false)
+        }
     }
 }
 
@@ -168,7 +171,7 @@ impl Recovery {
         Ok((!addresses.is_empty()).then(|| format!("a node with data answers at {}", addresses.join(" and "))))
     }
 
-    async fn begin_once(self, number: u64) -> Result<()> {
+    async fn begin_once(self, number: u64) -> Result<bool> {
         let (plan, disk) = (self.plan(), &self.platform.disk);
         // A node without a ledger has just joined. The setting was meant for the node that it replaced, so ignore it.
         if plan.last_entry == 0 {
@@ -176,13 +179,13 @@ impl Recovery {
         }
         if number <= self.stopped.ledger(|ledger| ledger.seq().epoch().into()) {
             tracing::info!("recover.epoch has no effect any more and can be removed");
-            return Ok(());
+            return Ok(false);
         }
         if marker_files::values::<u64>(disk, SPENT).await?.contains(&number) {
             tracing::warn!(
                 "recover.epoch is ignored, because it was refused or was set before this node joined. {AGAIN}"
             );
-            return Ok(());
+            return Ok(false);
         }
         if let Some(why) = self.objection(number, &plan).await? {
             marker_files::write(disk, SPENT, number.to_string()).await?;
@@ -190,7 +193,7 @@ impl Recovery {
                 "recover.epoch = {number} is refused, because {why}. Nothing was changed, and the setting is ignored from \
                  now on. {AGAIN}"
             );
-            return Ok(());
+            return Ok(false);
         }
         // Nobody has confirmed the time, so use the system clock only if it is close to the last entry. The running
         // cluster then handles a large step by its usual rules.
@@ -204,7 +207,7 @@ impl Recovery {
             removed = removed.join(", "),
             "recovered the cluster from this node; delete the data of the removed nodes and let them join again"
         );
-        Ok(())
+        Ok(true)
     }
 }
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import shutil
 import tarfile
+import time
 from collections.abc import Sequence
 from contextlib import ExitStack
 from pathlib import Path
@@ -39,9 +40,12 @@ def start_majority(nodes: Sequence[Node], usher: Path) -> None:
     for node in nodes[:2]:
         node.usher = usher
         node.spawn(FROM_OLDER)
+        until(lambda node=node: node.check_runs() and "waiting for node" in node.logged(since_start=True), "a warning")
     for node in nodes[:2]:
-        until(lambda node=node: node.check_runs() and "waiting for node" in node.logged(since_start=True), "a leader")
+        until(lambda node=node: " and " not in str(node.ops("/readyz").body), "only the third node is missing")
         assert node.ops("/livez").status == 200 and node.ops("/readyz").status == 503
+    # That nothing happens cannot be waited for. An election takes less than half a second.
+    time.sleep(1.5)
     assert [format_of(node) for node in nodes] == formats
 
 
@@ -104,6 +108,10 @@ def test_stored_nodes_are_migrated_only_when_all_run_even_if_they_are_killed_mea
         ]
         for node in nodes:
             check_refusal(node, binary)
+        # A recovery that is refused, here for its number, is no consent.
+        recovery = ["--set=recover.epoch=9", "--set=recover.node=one", "--set=node.name=one"]
+        refused = try_command(binary, "server", *recovery, variables=nodes[0].environment)
+        assert refused.returncode == 1 and "one of two ways" in refused.stderr, refused.stderr
         start_majority(nodes, binary)
         for node in nodes:
             node.kill()

@@ -32,7 +32,9 @@ def check_whole(node: Node, expected: Json) -> None:
 
 
 @pytest.mark.parametrize("step", STEPS)
-def test_a_migration_that_is_killed_is_repeated_and_leaves_a_whole_copy(binary: Path, tmp_path: Path, step: str) -> None:
+def test_a_migration_that_is_killed_is_repeated_and_leaves_a_whole_copy(
+    binary: Path, tmp_path: Path, step: str
+) -> None:
     expected = unpack("vendor-6fedc51.tgz", tmp_path)
     with Node(binary, tmp_path, tls=False) as node:
         node.spawn(f"--set={NO_STRIPE}")

@@ -31,23 +31,24 @@ const TARGET: ClusterVersion = ClusterVersion::OLDEST_SERVED;
 /// How often a node checks whether the version can be raised, or has been.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
+const COPY_KEPT_MAX: Duration = Duration::from_hours(7 * 24);
+
 /// What a data directory needs before it is served.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Migration {
     NotNeeded,
-    /// The data has this older version.
-    From(ClusterVersion),
+    /// The data has an older version, and belongs to a cluster of this many nodes.
+    From {
+        version: ClusterVersion,
+        nodes: usize,
+    },
     /// The node was stopped after the new version had reached its log.
     Begun,
 }
 
 impl Migration {
     /// Reads a data directory without changing it.
-    ///
-    /// # Errors
-    ///
-    /// The data is older, and the node has peers that the operator has not declared as stopped.
-    pub async fn of(data: &Path, are_peers_stopped: bool) -> Result<Self> {
+    pub async fn of(data: &Path) -> Result<Self> {
         if !data.is_dir() {
             return Ok(Self::NotNeeded);
         }
@@ -67,25 +68,35 @@ impl Migration {
         if version >= TARGET || nodes == 0 {
             return Ok(Self::NotNeeded);
         }
-        if nodes > 1 && !are_peers_stopped {
+        Ok(Self::From { version, nodes })
+    }
+
+    /// Fails if the node must migrate, and has peers that may still run.
+    pub fn check_peers(self, are_stopped: bool) -> Result<()> {
+        if let Self::From {
+            version,
+            nodes: nodes @ 2..,
+        } = self
+            && !are_stopped
+        {
             let ours = env!("CARGO_PKG_VERSION");
             bail!(
                 "this node's data has cluster version {version}, and usher {ours} upgrades a running cluster only from \
-                 version {TARGET}. No file was changed. Choose one of two ways:\n  \
+                 version {TARGET}. Nothing was migrated. Choose one of two ways:\n  \
                  1. Without downtime: install usher 0.5.0 on each node, run `usher cluster upgrade finish`, then install {ours}.\n  \
                  2. With a short stop: stop all {nodes} nodes, install {ours} on each, and start each with the setting \
                  upgrade.from_older = true (USHER_UPGRADE__FROM_OLDER=true)"
             );
         }
-        Ok(Self::From(version))
+        Ok(())
     }
 
     /// Copies data that is about to be migrated.
     pub fn copy_data(self, directory: &Directory) -> Result<()> {
-        if let Self::From(version) = self {
+        if let Self::From { version, .. } = self {
             tracing::info!(%version, "copying the data of an older cluster version before it is migrated");
             let folder = copy::make(directory)?;
-            tracing::info!(folder = %folder.display(), "copied the data; the copy is deleted when the upgrade is finished");
+            tracing::info!(folder = %folder.display(), "copied the data; the copy is deleted when the upgrade is finished, or after a week");
         }
         Ok(())
     }
@@ -126,11 +137,9 @@ impl Migration {
 async fn raise(cluster: &Cluster, state: &watch::Sender<String>) {
     while cluster.ledger(Ledger::cluster_version) < TARGET {
         sleep(LOOK_EVERY).await;
-        let leader = cluster.known_leader().leader;
+        let leads = cluster.known_leader().leader == Some(cluster.me());
         // Catch up first, because the log may end with a new voter, or with the new version.
-        if leader.is_none() || cluster.barrier().await.is_err() || cluster.ledger(Ledger::cluster_version) >= TARGET {
-            continue;
-        }
+        let may_raise = leads && cluster.barrier().await.is_ok() && cluster.ledger(Ledger::cluster_version) < TARGET;
         let missing = voters_without_this_release(cluster).await;
         if !missing.is_empty() {
             let now = format!(
@@ -141,7 +150,7 @@ async fn raise(cluster: &Cluster, state: &watch::Sender<String>) {
             if state.send_replace(now.clone()) != now {
                 tracing::warn!("{now}. If a node is lost, stop all nodes and run `usher cluster recover`");
             }
-        } else if leader == Some(cluster.me()) {
+        } else if may_raise {
             let raise = Proposal::by_system(Command::RaiseClusterVersion { version: TARGET });
             if let Err(error) = cluster.propose(raise).await {
                 tracing::warn!(%error, "could not raise the cluster version; trying again");
@@ -176,16 +185,75 @@ async fn serve_probes(config: &ServerConfig, platform: &Platform, state: watch::
     Ok(serve(ports, routes, limits, Metrics::new(), std::future::pending()).await?)
 }
 
-/// Deletes the copy when the upgrade is finished. No earlier release can continue the cluster then, and the copy would
-/// keep personal data that is erased from the ledger.
-pub async fn delete_copy_when_finished(data: &Path, cluster: &Cluster) {
-    while cluster.ledger(Ledger::cluster_version) < ClusterVersion::NEWEST {
+/// Waits until a node that serves turns out to be in an older cluster, and returns why it must stop. That happens if
+/// it joined without data.
+pub(super) async fn joined_older_cluster(cluster: &Cluster) -> String {
+    let is_older = || cluster.ledger(|ledger| ledger.cluster_id().is_some() && ledger.cluster_version() < TARGET);
+    // A node that replays an old log has an older version until it has caught up.
+    while !(is_older() && cluster.barrier().await.is_ok() && is_older()) {
+        if cluster.ledger(Ledger::cluster_version) >= TARGET {
+            return std::future::pending().await;
+        }
+        sleep(LOOK_EVERY).await;
+    }
+    format!(
+        "it has joined a cluster with version {}, and this release needs {TARGET}. Run usher 0.5.0 on this node, and \
+         `usher cluster upgrade finish`. Then upgrade the nodes one at a time",
+        cluster.ledger(Ledger::cluster_version)
+    )
+}
+
+/// Deletes the copy when the upgrade is finished, or when the copy is old. It would otherwise keep personal data that is
+/// erased from the ledger.
+pub async fn delete_copy_in_time(data: &Path, cluster: &Cluster) {
+    let Ok(made) = data.join(copy::FOLDER).metadata().and_then(|folder| folder.modified()) else {
+        return;
+    };
+    let is_old = || made.elapsed().is_ok_and(|age| age > COPY_KEPT_MAX);
+    while cluster.ledger(Ledger::cluster_version) < ClusterVersion::NEWEST && !is_old() {
         sleep(Duration::from_secs(1)).await;
     }
     let data = data.to_owned();
     match tokio::task::spawn_blocking(move || copy::remove(&data)).await {
-        Ok(Ok(true)) => tracing::info!("deleted the copy of the data from before the upgrade"),
+        Ok(Ok(_)) => tracing::info!("deleted the copy of the data from before the upgrade"),
         Ok(Err(error)) => tracing::warn!(%error, "could not delete the copy of the data from before the upgrade"),
-        Ok(Ok(false)) | Err(_) => {}
+        Err(_) => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ledger::cluster::NewNode;
+    use raft::Tuning;
+    use storage::MemoryDisk;
+    use trust::UnixSeconds;
+    use usher_node::founding::{Founding, make_keys};
+
+    use super::*;
+    use crate::server::Server;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_server_that_gets_an_older_ledger_while_it_runs_stops() {
+        let platform = Platform::system(Arc::new(MemoryDisk::new().unwrap()));
+        let founding = Founding {
+            name: "one".to_owned(),
+            peer_address: "one.example:4601".to_owned(),
+            api_url: "https://one.example:4600".to_owned(),
+            root_key: None,
+        };
+        let now = UnixSeconds::new(platform.clock.unix_ms() / 1_000);
+        let (keys, _) = make_keys(&founding, &*platform.entropy, now).unwrap();
+        let free = || "127.0.0.1:0".to_owned();
+        let config = ServerConfig::simulated(free(), free(), Tuning::default());
+        let mut server = Server::start(config, &keys, platform).await.unwrap();
+        let node = NewNode {
+            name: founding.name.into(),
+            peer_address: founding.peer_address.into(),
+            api_url: founding.api_url.into(),
+            spki: keys.identity.spki().unwrap(),
+        };
+        server.node().found_at(node, ClusterVersion::V4).await.unwrap();
+        let why = tokio::time::timeout(Duration::from_secs(20), server.failed()).await;
+        assert!(why.unwrap().contains("Run usher 0.5.0 on this node"));
     }
 }

@@ -44,7 +44,7 @@ use renewal::Renewal;
 
 pub use config::{Addresses, ApiTransport, ServerConfig};
 pub use listeners::{listen, ops_limits};
-pub use migration::{Migration, delete_copy_when_finished};
+pub use migration::{Migration, delete_copy_in_time};
 
 /// A running server.
 pub struct Server {
@@ -158,8 +158,10 @@ impl Server {
 
     /// Waits for a fatal error and returns it.
     pub async fn failed(&mut self) -> String {
+        let cluster = self.node.cluster().clone();
         tokio::select! {
             why = self.node.failed() => why,
+            why = migration::joined_older_cluster(&cluster) => why,
             Some(ended) = self.listeners.join_next() => match ended {
                 Ok(Ok(())) => "a listener stopped".to_owned(),
                 Ok(Err(error)) => format!("{error:#}"),

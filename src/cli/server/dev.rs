@@ -61,7 +61,8 @@ async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals
     let mut migration = Migration::NotNeeded;
     let surroundings = match &place.data {
         Some(data) => {
-            migration = Migration::of(data, false).await?;
+            migration = Migration::of(data).await?;
+            migration.check_peers(false)?;
             let disk = Directory::open(data)?;
             migration.copy_data(&disk)?;
             if remembered.is_some() {

@@ -12,7 +12,7 @@ use storage::Directory;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::sleep;
 use usher::recovery;
-use usher::server::{Migration, Server as Running, ServerConfig, delete_copy_when_finished};
+use usher::server::{Migration, Server as Running, ServerConfig, delete_copy_in_time};
 use usher_node::config::Config;
 use usher_node::keys::{KeyFile, Keys};
 use usher_node::sealing::{Keeper, control};
@@ -84,14 +84,12 @@ async fn run(config: &Config) -> Answered {
         // Fails for a directory without a node, before any file is created in it.
         KeyFile::load(&data)?;
     }
+    let mut migration = Migration::of(&data).await.map_err(|error| match KeyFile::load(&data) {
+        Ok(file) => explain_damage(error, &data, &how_to_replace(&data, &file)),
+        Err(_) => error,
+    })?;
     // A recovery checks by itself that no other node runs.
-    let are_peers_stopped = config.upgrade.from_older || config.epoch_to_begin().is_some();
-    let mut migration = Migration::of(&data, are_peers_stopped)
-        .await
-        .map_err(|error| match KeyFile::load(&data) {
-            Ok(file) => explain_damage(error, &data, &how_to_replace(&data, &file)),
-            Err(_) => error,
-        })?;
+    migration.check_peers(config.upgrade.from_older || config.epoch_to_begin().is_some())?;
     let directory = Directory::open(&data)?;
     migration.copy_data(&directory)?;
     let platform = Platform::system(Arc::new(directory));
@@ -110,9 +108,10 @@ async fn run(config: &Config) -> Answered {
         let file = KeyFile::load(&data)?;
         check_whole(&*platform.disk, &data, &file)?;
         let explain = |error| explain_damage(error, &data, &how_to_replace(&data, &file));
-        recovery::follow_setting(config.epoch_to_begin(), &file.identity, &platform, &settings)
+        let is_recovered = recovery::follow_setting(config.epoch_to_begin(), &file.identity, &platform, &settings)
             .await
             .map_err(explain)?;
+        migration.check_peers(config.upgrade.from_older || is_recovered)?;
         let while_migrating = async {
             // A single node is done by then, so that systemd reports its start when it answers.
             sleep(MIGRATES_ALONE_WITHIN).await;
@@ -227,7 +226,7 @@ async fn serve(
     let cluster = server.node().cluster().clone();
     let tidy = async {
         if let Some(data) = data {
-            delete_copy_when_finished(data, &cluster).await;
+            delete_copy_in_time(data, &cluster).await;
         }
         std::future::pending::<()>().await;
     };
