@@ -68,7 +68,7 @@ def test_a_stopped_cluster_of_a_release_keeps_its_sessions_and_can_return(
         application, nodes = cluster.anonymous(), cluster.nodes
         # The last node misses the acquire, so the logs end differently.
         nodes[2].kill()
-        seat = application.must("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "first"})
+        seat = application.must("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "machine-1"})
         heartbeat = {"session_id": seat["session_id"]}
         for node in nodes:
             node.kill()
@@ -77,7 +77,7 @@ def test_a_stopped_cluster_of_a_release_keeps_its_sessions_and_can_return(
         start_majority(nodes, binary)
         start_last(nodes, binary)
         application.must("PUT", "/licenses/heartbeat", heartbeat)
-        refused = application.retry("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "second"})
+        refused = application.retry("POST", "/licenses/acquire", {"license_key": key, "hardware_id": "machine-2"})
         assert refused.body["code"] == "SEAT_LIMIT_REACHED"
         cluster.wait_until_agreed()
 
