@@ -768,8 +768,8 @@ async fn reference_to_an_unknown_object_is_rejected_and_the_error_names_the_fiel
     }
     let mut after = fixture.server.rows();
     // Refusals by the ledger are stored for repeated requests. Nothing else may change.
-    after.retain(|row| !matches!(row, ledger::row::Row::Answer(_)));
+    after.retain(|row| !matches!(row, ledger::row::Row::Answer(_) | ledger::row::Row::Explanation(_)));
     let mut before = before;
-    before.retain(|row| !matches!(row, ledger::row::Row::Answer(_)));
+    before.retain(|row| !matches!(row, ledger::row::Row::Answer(_) | ledger::row::Row::Explanation(_)));
     assert_eq!(after, before);
 }

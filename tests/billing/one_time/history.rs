@@ -396,7 +396,10 @@ impl History {
             }
         }
         let ledger = &self.vendor.ledger;
-        let license = ledger.license(id).unwrap();
+        let Some(license) = ledger.license(id) else {
+            self.watch.check(PaidMeansUsable, false);
+            return seats;
+        };
         self.watch.check(
             OneSaleOneLicense,
             key::current(&self.vendor.lookup, ledger, id).is_some(),
