@@ -114,6 +114,7 @@ def test_an_options_file_in_a_windows_code_page_asks_for_its_encoding(server, ta
     tab.dialog.locator("input[type=file]").set_input_files(file)
     tab.dialog.get_by_text("The file is not saved as UTF-8").wait_for()
     tab.dialog.get_by_label("Encoding").select_option("windows-1251")
+    tab.pick("Which feature stands for the seats?", "mesher")
     tab.dialog.get_by_text("and 1 group replace").wait_for()
     tab.confirm("Replace the rules")
 
