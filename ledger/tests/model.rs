@@ -12,7 +12,6 @@ use ledger::id::SecretHash;
 use ledger::invariants::check_ledger;
 use ledger::outcome::{Outcome, Rejection};
 use ledger::seat::Preview;
-use ledger::seat::SessionTerms;
 use ledger::time::At;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -103,7 +102,7 @@ impl World {
         self.check_preview(&preview, &applied.outcome);
         if let Outcome::Granted(allowance) = &mut applied.outcome {
             // The model's plans have no dates, units or meters.
-            assert_eq!(allowance.terms.take(), Some(SessionTerms::default()));
+            assert_eq!(allowance.terms.take(), Some(Box::default()));
         }
         self.model.advance(at);
         assert_eq!(applied.outcome, self.model.apply(proposal), "to {proposal:?}");

@@ -95,7 +95,7 @@ pub struct Allowance {
     /// The session's terms at the moment of an acquire; `None` for a heartbeat. Nodes send them beside the outcome,
     /// whose bytes cannot change. A leader of 0.5.0 sends none.
     #[serde(skip)]
-    pub terms: Option<SessionTerms>,
+    pub terms: Option<Box<SessionTerms>>,
 }
 
 /// The answer to a report or a spend.

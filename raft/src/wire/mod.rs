@@ -102,7 +102,7 @@ pub(crate) struct Reply {
     pub is_synchronised: bool,
     /// The terms of the sessions that the answer grants, in order. A node of 0.5.0 sends none.
     #[serde(deserialize_with = "if_present")]
-    terms: Vec<Option<SessionTerms>>,
+    terms: Vec<Option<Box<SessionTerms>>>,
 }
 
 impl Reply {

@@ -276,7 +276,7 @@ impl<'a> Attempt<'a> {
         match (&applied.outcome, &self.machine) {
             (Outcome::Granted(allowance), _) => {
                 let terms = match &allowance.terms {
-                    Some(terms) => Cow::Borrowed(terms),
+                    Some(terms) => Cow::Borrowed(&**terms),
                     None => Cow::Owned(self.once_applied(applied, || terms_of(api, allowance)).await?),
                 };
                 self.record_conversion().await;

@@ -34,7 +34,7 @@ impl Ledger {
     pub(crate) fn request_seat(&mut self, actor: Actor, request: &SeatRequest<'_>) -> Result<Outcome, Rejection> {
         let mut outcome = self.decide_seat(actor, request)?;
         if let Outcome::Granted(allowance) = &mut outcome {
-            allowance.terms = Some(self.session_terms(allowance));
+            allowance.terms = Some(Box::new(self.session_terms(allowance)));
         }
         Ok(outcome)
     }
