@@ -2,10 +2,7 @@
 
 # The commits of all releases, oldest first, with the seven digits that name their builds.
 RELEASES := $(shell awk '/^[0-9]/ { print substr($$2, 1, 7) }' scripts/releases.txt)
-FIRST_RELEASE := $(TARGET)/released/$(firstword $(RELEASES))/usher
 LAST_RELEASE := $(TARGET)/released/$(lastword $(RELEASES))/usher
-# This test needs the first release, which only `make upgrade` builds.
-SEALING_WITH_FIRST_RELEASE := tests/sealing/test_cluster.py::test_a_node_can_return_to_the_first_release_until_the_upgrade_is_finished
 # The Python versions of `make python-versions`; by default, all that are installed.
 VERSIONS ?=
 # The tests mostly wait for their servers, so more of them run at once than a small machine has cores.
@@ -108,7 +105,7 @@ buckets: network-namespace conda/minio $(BUCKETS_VENV)/.installed server ## Test
 		$(ISOLATED) $(BUCKETS_VENV)/bin/python -m pytest --quiet tests/backup/test_moto.py tests/backup/test_minio.py
 
 sealing: network-namespace $(KIT) server ## Test sealed keys on real nodes with a stand-in for Cloud KMS, without a network
-	$(PYTEST) tests/sealing --numprocesses 3 --deselect $(SEALING_WITH_FIRST_RELEASE) $(CHOSEN)
+	$(PYTEST) tests/sealing --numprocesses 3 $(CHOSEN)
 
 watch: network-namespace $(PROMETHEUS) $(KIT) server ## Test the alert rules, the logs, `usher doctor`, the support bundle and the runbook
 	$(PYTEST) tests/watch $(CHOSEN)

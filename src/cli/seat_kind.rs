@@ -9,7 +9,7 @@ pub(super) fn has_activations(seat: &str) -> bool {
     seat == "activation"
 }
 
-/// Hides a cell about sessions if the seats are activations. Only SDKs before 0.3.0 use sessions with such seats, so
+/// Hides a cell about sessions if the seats are activations. Only plain clients use sessions with such seats, so
 /// only the JSON shows these values.
 pub(super) fn of_sessions(seat: &str, cell: Cell) -> Cell {
     if has_activations(seat) { Cell::new("") } else { cell }

@@ -27,9 +27,9 @@ RELEASES = [
 ]
 
 
-def commits(data_format_max: int | None = None) -> list[str]:
+def commits() -> list[str]:
     """The short commit hashes of the releases, oldest first."""
-    return [one.commit for one in RELEASES if data_format_max is None or one.data_format <= data_format_max]
+    return [one.commit for one in RELEASES]
 
 
 def with_kept_interface() -> list[str]:

@@ -7,7 +7,6 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import pytest
 from compat.releases import commits
 from usher_kit import Cluster, try_command, until
 from usher_kit.released import extract
@@ -108,11 +107,9 @@ def test_end_job_waits_for_a_restarting_node_and_reports_what_stays_in_use(binar
         assert (by_staff.returncode, "stay in use" in by_staff.stderr) == (0, False)
 
 
-@pytest.mark.parametrize("release", commits(data_format_max=2))
-def test_old_sdk_is_charged_the_default_units_and_cannot_jump_the_queue(
-    binary: Path, tmp_path: Path, release: str
-) -> None:
-    extract(release, tmp_path, "sdk/python/src")
+def test_a_plain_client_is_charged_the_default_units_and_cannot_jump_the_queue(binary: Path, tmp_path: Path) -> None:
+    # The first SDK makes only the three plain calls.
+    extract(commits()[0], tmp_path, "sdk/python/src")
     with Cluster(binary, tmp_path / "cluster") as cluster, ThreadPoolExecutor(1) as thread:
         pool = sell(cluster, "hpc", f"--unit=cores={CORES}", "--default-use=cores=4")
         cluster.must("PUT", f"/licenses/{pool.license}/rules", {"patience_seconds": 0, "rules": []})

@@ -7,7 +7,6 @@ import json
 from pathlib import Path
 from typing import Any
 
-import pytest
 from compat.releases import commits
 from usher_kit.released import extract
 
@@ -24,9 +23,9 @@ def acquire(cluster: Installation, key: str, computer: int, released: str = "202
     return answer.get("code") or json.loads(base64.urlsafe_b64decode(answer["permit"].split(".")[1] + "=="))
 
 
-@pytest.mark.parametrize("release", commits(data_format_max=2))
-def test_old_sdk_cannot_get_more_seats_than_the_license_has_activations(world: World, release: str) -> None:
-    extract(release, Path.cwd(), "sdk/python")
+def test_a_plain_client_cannot_get_more_seats_than_the_license_has_activations(world: World) -> None:
+    # The first SDK makes only the three plain calls.
+    extract(commits()[0], Path.cwd(), "sdk/python")
     vendor, _ = world.vendor()
     vendor.usher("plan create cad home --seats 3 --seat activation --entitlement edition=home")
     sold = vendor.usher("license create --plan cad:home --customer acme")

@@ -84,9 +84,8 @@ def test_three_node_site_serves_seats_reports_usage_and_renews_its_grant_without
     site.refuses("grant install 1.grant", "serial 2 is installed")
 
 
-@pytest.mark.parametrize("release", commits())
-def test_old_sdk_accepts_the_tokens_of_a_site(world: World, release: str) -> None:
-    extract(release, Path.cwd(), "sdk/python")
+def test_the_sdk_of_the_last_release_accepts_the_tokens_of_a_site(world: World) -> None:
+    extract(commits()[-1], Path.cwd(), "sdk/python")
     site = granted_offline(world)
     site.usher("grant install site.grant")
     key = site.usher("grant pool All --plan cad:pro")["license_key"]

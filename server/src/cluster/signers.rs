@@ -16,7 +16,7 @@ use super::about::{self, About};
 pub(crate) struct Certificates {
     pub(super) node: NodeId,
     pub(super) name: Arc<str>,
-    /// The certificate chain; `None` for a node of release 0.1.0, which does not report it.
+    /// The certificate chain; `None` for a sealed node.
     pub(super) chain: Option<Vec<String>>,
     /// Whether the chain depends on a root key that an owner has removed or withdrawn.
     is_disowned: bool,

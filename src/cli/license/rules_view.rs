@@ -58,7 +58,7 @@ const LACKED: [(Names, &str); 5] = [
         "a user's token. For names in the operating system, use --system-user",
     ),
     (RuleMatch::groups, "a fact that the group asks for"),
-    (RuleMatch::system_users, "a system user, as from SDKs before 0.3.0"),
+    (RuleMatch::system_users, "a system user, as from plain clients"),
     (RuleMatch::hosts, "a host name"),
     (RuleMatch::projects, "a project"),
 ];

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use ledger::Ledger;
 use ledger::audit::{AuditLeaf, AuditRecord, Topic};
 use ledger::catalogue::{ExtraSeats, OldKey, PlanSetting, PutPlan, ReplaceKey, UpdatePlan};
-use ledger::command::Command;
+use ledger::command::{Command, Request};
 use ledger::digest::Digest;
 use ledger::document::{Collection, DocumentKey, DocumentWrite, WriteDocuments};
-use ledger::id::{DocumentId, HoldId, PlanId, SecretHash};
+use ledger::id::{DocumentId, HoldId, PlanId, RequestId, SecretHash};
 use ledger::meter::{ChangeMeter, Meter, MeterChange, OpenHold, Period, Spender};
 use ledger::row::Table;
 use ledger::site::InstallGrant;
@@ -146,6 +146,10 @@ fn the_random_commands_fill_every_table() {
         old: OldKey::WorksUntil(until),
     };
     let since = Some(business.ledger.at());
+    let request = Request {
+        id: RequestId::from_bytes([1; RequestId::BYTES]),
+        content: [0; 8],
+    };
     business.apply(vec![
         (
             None,
@@ -158,6 +162,8 @@ fn the_random_commands_fill_every_table() {
         (None, Command::WriteDocuments(Box::new(write))),
         (None, Command::Erase(Box::default())),
         (None, Command::NoteClockLag { since }),
+        // A refusal with an explanation.
+        (Some(request), Command::RaiseClusterVersion { version: 1.into() }),
     ]);
     business.acquire_as_system_user();
     use_meter(&mut business, 210);
