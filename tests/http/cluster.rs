@@ -101,7 +101,7 @@ async fn a_node_is_removed_only_if_a_majority_of_the_rest_answers() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_upgrade_is_finished_only_while_every_node_responds() {
-    let mut nodes = cluster_at(ClusterVersion::V1, 3).await;
+    let mut nodes = cluster_at(ClusterVersion::OLDEST_SERVED, 3).await;
     let last = nodes.pop().unwrap();
     let stopped = me(&last);
     last.server.shutdown().await;
@@ -119,7 +119,7 @@ async fn an_upgrade_is_finished_only_while_every_node_responds() {
             &progress["supported_by_all"],
             &progress["finished"]
         ),
-        (&json!(1), &json!(null), &json!(false))
+        (&json!(5), &json!(null), &json!(false))
     );
 
     remove(first, stopped).await.expect(200);
@@ -131,7 +131,7 @@ async fn an_upgrade_is_finished_only_while_every_node_responds() {
                 &progress["supported_by_all"],
                 &progress["waiting_for"]
             ),
-            (&json!(5), &json!(5), &json!([]))
+            (&json!(6), &json!(6), &json!([]))
         );
     }
     until("the version on the other node", async || {
