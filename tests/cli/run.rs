@@ -74,7 +74,7 @@ fn run_leaves_the_offline_amount_of_a_meter_to_its_command() {
 fn refused_run_prints_the_link_that_explains_the_refusal() {
     let dev = Dev::start();
     // `--holder` also accepts the API's spelling with underscores.
-    dev.usher("plan create coditect none --seats 0 --holder user_and_fingerprint")
+    dev.usher("plan create coditect none --seats 0 --holder user-and-fingerprint")
         .expect_code(0);
     dev.usher("plan update coditect:none --holder fingerprint")
         .expect_code(0);

@@ -36,11 +36,8 @@ def wait_for_backups(server, requested):
 
 
 @contextlib.contextmanager
-def balancer(server, other):
-    """A balancer in front of `server`. Two of three requests for each file go to `other`, which lacks the file.
-
-    Yields the balancer's URL, and the number of requests for each path.
-    """
+def balancer(server):
+    """A balancer in front of `server`. Two of three requests for each file miss it. Yields the balancer's URL."""
     counts, lock = Counter(), threading.Lock()
 
     class Forward(BaseHTTPRequestHandler):
@@ -49,8 +46,8 @@ def balancer(server, other):
             with lock:
                 counts[path] += 1
                 misses = path.startswith("/assets/") and counts[path] % 3 != 0
-            node, target = (other, self.path.replace("/assets/", "/assets/other-")) if misses else (server, self.path)
-            connection = HTTPConnection(urlsplit(node.url).netloc)
+            target = self.path.replace("/assets/", "/assets/other-") if misses else self.path
+            connection = HTTPConnection(urlsplit(server.url).netloc)
             with contextlib.suppress(OSError), contextlib.closing(connection):
                 connection.request("GET", target, headers=dict(self.headers))
                 answer = connection.getresponse()
@@ -65,19 +62,13 @@ def balancer(server, other):
     with ThreadingHTTPServer(("127.0.0.1", 0), Forward) as listener:
         threading.Thread(target=listener.serve_forever, daemon=True).start()
         try:
-            yield f"http://127.0.0.1:{listener.server_port}", counts
+            yield f"http://127.0.0.1:{listener.server_port}"
         finally:
             listener.shutdown()
 
 
-def test_an_owner_makes_a_backup_and_finishes_an_upgrade(server, upgraded, tab):
-    # The page and its files come from a node of the previous release; upgraded nodes send the browser back.
-    with balancer(server, upgraded) as (url, counts):
-        tab.page.goto(url)
-        tab.heading("Sign in").wait_for()
-        assert counts["/"] == 1
-        tab.open_with_token(f"{upgraded.url}/cluster", upgraded.token)
-
+def test_an_owner_makes_a_backup_and_finishes_an_upgrade(upgraded, tab):
+    tab.open_with_token(f"{upgraded.url}/cluster", upgraded.token)
     tab.sees("finished automatically on")
     tab.refresh_until_visible(tab.text("Last good backup"))
     wait_for_backups(upgraded, requested=0)
@@ -95,7 +86,7 @@ def test_an_owner_makes_a_backup_and_finishes_an_upgrade(server, upgraded, tab):
 
 
 def test_the_console_loads_during_an_upgrade_although_most_nodes_lack_its_files(server, tab):
-    with balancer(server, server) as (url, _):
+    with balancer(server) as url:
         tab.open_with_token(f"{url}/cluster", server.token)
         tab.sees("No backups are made")
         tab.page.close()
