@@ -17,7 +17,7 @@ data_of() {
     done
 }
 
-# A single server migrates by itself, but only if a copy of its data fits, with 64 MiB to spare.
+# A single server migrates automatically, but only if a copy of its data fits, with 64 MiB to spare.
 check_space() {
     local needed free
     needed=$(($(du --summarize --apparent-size --block-size=1M "$1/" | cut -f 1) + 64))

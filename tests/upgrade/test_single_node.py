@@ -1,4 +1,4 @@
-"""A single node migrates older data by itself, and can repeat that after a kill or with a full disk."""
+"""A single node migrates older data automatically, and can repeat that after a kill or with a full disk."""
 
 from __future__ import annotations
 

@@ -16,7 +16,7 @@ pub(crate) const REQUEST_VALID: Seconds = Seconds::new(30 * 86_400);
 pub(crate) const AHEAD_MAX: Seconds = Seconds::new(86_400);
 
 /// The oldest cluster version at which a site gets a grant.
-pub(crate) const OLDEST_VERSION: ClusterVersion = ClusterVersion::V5;
+pub(crate) const OLDEST_VERSION: ClusterVersion = ClusterVersion::OLDEST_SERVED;
 
 /// What a site below [`OLDEST_VERSION`] must do.
 pub(crate) const UPGRADE: &str = "upgrade the site to release 0.5.0 or later, run `usher cluster upgrade finish` there, and \
@@ -193,7 +193,8 @@ mod tests {
             licenses: Vec::new(),
             version: None,
         };
-        let judge = |key, first: &[u8]| request(key, first, 100).unwrap().divergence(Some(&last), &[]).ok();
+        let roots = [SigningKey::from_seed([9; 32].into()).public().kid()];
+        let judge = |key, first: &[u8]| request(key, first, 100).unwrap().divergence(Some(&last), &roots).ok();
         assert_eq!(judge(1, b"first"), Some(None));
         assert_eq!(judge(1, b"other"), Some(Some(Divergence::Copied)));
         assert_eq!(judge(2, b"first"), None);

@@ -88,7 +88,7 @@ async fn run(config: &Config) -> Answered {
         Ok(file) => explain_damage(error, &data, &how_to_replace(&data, &file)),
         Err(_) => error,
     })?;
-    // A recovery checks by itself that no other node runs.
+    // A recovery has its own check that no other node runs.
     migration.check_peers(config.upgrade.from_older || config.epoch_to_begin().is_some())?;
     let directory = Directory::open(&data)?;
     migration.copy_data(&directory)?;
