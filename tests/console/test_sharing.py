@@ -107,7 +107,7 @@ def test_an_admin_imports_an_options_file_for_a_license_with_many_units(server, 
 def test_an_options_file_in_a_windows_code_page_asks_for_its_encoding(server, tab):
     license = server.sell("Mesher", "Acme", seats=9)
     options = "GROUP team иван ann\r\nINCLUDE mesher GROUP team\r\n".encode("windows-1251")
-    open_as_team_admin(server, tab, license)
+    tab.open_with_token(f"{server.url}/licenses/{license['id']}", server.token)
 
     tab.button("Import").click()
     file = {"name": "vendor.opt", "mimeType": "text/plain", "buffer": options}
