@@ -105,8 +105,8 @@ def test_an_admin_imports_an_options_file_for_a_license_with_many_units(server, 
 
 
 def test_an_options_file_in_a_windows_code_page_asks_for_its_encoding(server, tab):
-    license = server.sell("Mesher", "Acme", seats=9)
-    options = "GROUP team иван ann\r\nINCLUDE mesher GROUP team\r\n".encode("windows-1251")
+    license = server.sell("Solver", "Acme", seats=9, units={"cores": {"amount": 64}})
+    options = "GROUP team иван ann\r\nINCLUDE cores GROUP team\r\n".encode("windows-1251")
     tab.open_with_token(f"{server.url}/licenses/{license['id']}", server.token)
 
     tab.button("Import").click()
@@ -114,7 +114,6 @@ def test_an_options_file_in_a_windows_code_page_asks_for_its_encoding(server, ta
     tab.dialog.locator("input[type=file]").set_input_files(file)
     tab.dialog.get_by_text("The file is not saved as UTF-8").wait_for()
     tab.dialog.get_by_label("Encoding").select_option("windows-1251")
-    tab.pick("Which feature stands for the seats?", "mesher")
     tab.dialog.get_by_text("and 1 group replace").wait_for()
     tab.confirm("Replace the rules")
 
