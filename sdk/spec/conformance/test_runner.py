@@ -54,10 +54,10 @@ BUGS = {
         "return 0.0",
         test_permits.test_a_close_waits_for_an_overdue_check_once_a_day,
     ),
-    "a replayed permit resets the count": (
+    "a replayed permit is accepted": (
         "_permit.py",
-        "> (other.iat, other.seq)",
-        ">= (other.iat, other.seq)",
+        "permit.claims.non != nonce",
+        "False",
         test_permits.test_a_replayed_permit_gains_no_days,
     ),
     "a mistyped key is kept": (
