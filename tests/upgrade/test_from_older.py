@@ -108,6 +108,7 @@ def test_stored_nodes_are_migrated_only_when_all_run_even_if_they_are_killed_mea
         ]
         for node in nodes:
             check_refusal(node, binary)
+        assert "one of two ways" in try_command(binary, "doctor", variables=nodes[0].environment).stdout
         # A recovery that is refused, here for its number, is no consent.
         recovery = ["--set=recover.epoch=9", "--set=recover.node=one", "--set=node.name=one"]
         refused = try_command(binary, "server", *recovery, variables=nodes[0].environment)

@@ -85,7 +85,7 @@ impl Migration {
                  version {TARGET}. Nothing was migrated. Choose one of two ways:\n  \
                  1. Without downtime: install usher 0.5.0 on each node, run `usher cluster upgrade finish`, then install {ours}.\n  \
                  2. With a short stop: stop all {nodes} nodes, install {ours} on each, and start each with the setting \
-                 upgrade.from_older = true (USHER_UPGRADE__FROM_OLDER=true)"
+                 upgrade.from_older = true (in the section [upgrade], or as USHER_UPGRADE__FROM_OLDER=true)"
             );
         }
         Ok(())

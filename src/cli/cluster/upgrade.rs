@@ -87,7 +87,7 @@ fn what_next(upgrade: &UpgradeView) -> String {
         let target = text(upgrade.target_version());
         return format!(
             "Every node supports version {target}. To finish the upgrade, run `usher cluster upgrade finish`. Until then, you \
-             can return any node to its previous release.\n{}",
+             can return any node to usher 0.5.0.\n{}",
             automatic_finish(upgrade)
         );
     }

@@ -75,6 +75,7 @@ pub(super) async fn examine(machine: &Machine, peers: &[Address]) -> Report {
     let mut report = Report::default();
     report.add("configuration", [Finding::ok("valid")]);
     report.add("server", [process::server(machine)]);
+    report.add("server", process::older_data(machine).await);
     report.add("permissions", permissions::check(machine));
     report.add("memory", memory::check(machine));
     report.add("disk-space", [disk::space(machine)]);

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use usher::server::Migration;
 use usher_node::listener::{ServeLimits, descriptors};
 
 use super::finding::Finding;
@@ -57,4 +58,11 @@ pub(super) fn limits(machine: &Machine) -> Finding {
         format!("{detail}, too few for {} connections", wanted.connections_max),
         "Raise LimitNOFILE= of the service or `ulimit -n`, or lower limits.connections_max.",
     )
+}
+
+/// Reports data that keeps a stopped node from starting, because it must be migrated together with its peers.
+pub(super) async fn older_data(machine: &Machine) -> Option<Finding> {
+    let migration = Migration::of(&machine.config.data_dir()).await.ok()?;
+    let refusal = migration.check_peers(machine.config.upgrade.from_older).err()?;
+    Some(Finding::fail(refusal.to_string(), "Choose one of these ways."))
 }

@@ -98,7 +98,11 @@ impl Keeper {
 
     pub fn running(&self) -> Result<(Keys, Cluster)> {
         let running = self.running.borrow().clone();
-        running.with_context(|| format!("this node is sealed or still starting: {}", self.why_sealed()))
+        running.with_context(|| {
+            let problem = self.problem.borrow().clone();
+            let why = problem.unwrap_or_else(|| "`usher health --ready` shows what it waits for".to_owned());
+            format!("this node is sealed or still starting: {why}")
+        })
     }
 
     /// Records the outcome of an attempt for the status. A problem is logged only when it changes.

@@ -19,7 +19,7 @@ export function Upgrade({ mayChange }: { mayChange: boolean }) {
     <Panel title="Upgrade in progress">
       <Stack gap="sm">
         <Text size="sm">
-          Until the upgrade is finished, you can return any node to the previous release, and some new features are not
+          Until the upgrade is finished, you can return any node to usher 0.5.0, and some new features are not
           available.
           {finishes_at && ` It is finished automatically on ${dateTimeText(finishes_at)}.`}
           {held_by.length > 0 &&
