@@ -308,5 +308,6 @@ impl Transaction {
 /// Whether workers should run on this node, because it is the leader. Two nodes can briefly both believe that, so a
 /// worker must commit a claim on a job before it calls another service.
 pub fn works_here(cluster: &Cluster) -> bool {
-    cluster.known_leader().leader == Some(cluster.me())
+    // The first node leads a moment before it has created the cluster.
+    cluster.known_leader().leader == Some(cluster.me()) && cluster.ledger(|ledger| ledger.cluster_id().is_some())
 }

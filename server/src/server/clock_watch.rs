@@ -95,7 +95,8 @@ async fn watch_lag(cluster: &Cluster) {
 /// time at which no lag was seen.
 async fn record_lag(cluster: &Cluster, status: &ClusterStatus, right_at: At) -> Option<bool> {
     let is_leader = status.leader == Some(status.node);
-    if is_leader && status.system_time.is_none() {
+    // The cluster clock is 0 until the first node has created the cluster.
+    if is_leader && (status.system_time.is_none() || status.at == At::default()) {
         return None;
     }
     let lagged = cluster.ledger(|it| it.clock_lag().is_some());
