@@ -19,8 +19,8 @@ pub(crate) const AHEAD_MAX: Seconds = Seconds::new(86_400);
 pub(crate) const OLDEST_VERSION: ClusterVersion = ClusterVersion::OLDEST_SERVED;
 
 /// What a site below [`OLDEST_VERSION`] must do.
-pub(crate) const UPGRADE: &str = "upgrade the site to release 0.5.0 or later, run `usher cluster upgrade finish` there, and \
-    make a new request";
+pub(crate) const UPGRADE: &str = "upgrade the site to release 0.5.0 or later, and make a new request. With 0.5.0, run \
+    `usher cluster upgrade finish` there first";
 
 /// Returns the cluster version that a request or a grant states, unless it is below [`OLDEST_VERSION`].
 pub(crate) fn supported(stated: Option<u32>) -> Option<ClusterVersion> {

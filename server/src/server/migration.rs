@@ -85,7 +85,8 @@ impl Migration {
                  version {TARGET}. Nothing was migrated. Choose one of two ways:\n  \
                  1. Without downtime: install usher 0.5.0 on each node, run `usher cluster upgrade finish`, then install {ours}.\n  \
                  2. With a short stop: stop all {nodes} nodes, install {ours} on each, and start each with the setting \
-                 upgrade.from_older = true (in the section [upgrade], or as USHER_UPGRADE__FROM_OLDER=true)"
+                 upgrade.from_older = true (in the section [upgrade], or as USHER_UPGRADE__FROM_OLDER=true).\n\
+                 If nodes are lost, stop the others and run `usher cluster recover` instead"
             );
         }
         Ok(())
@@ -105,7 +106,7 @@ impl Migration {
     pub async fn run(
         self,
         config: &ServerConfig,
-        identity: &Identity,
+        (identity, certified_until): (&Identity, At),
         platform: &Platform,
         stop: impl Future<Output = ()>,
     ) -> Result<bool> {
@@ -118,7 +119,7 @@ impl Migration {
         let mut node = Node::start(config.node(&identity, &[]), platform.clone()).await?;
         let cluster = node.cluster().clone();
         let state = watch::Sender::new("waiting for a majority of the nodes".to_owned());
-        about::publish_without_api(&cluster, At::default(), || None);
+        about::publish_without_api(&cluster, certified_until, || None);
         let is_raised = tokio::select! {
             () = raise(&cluster, &state) => true,
             () = stop => false,

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context, bail};
+use ledger::time::At;
 use raft::platform::{Clock, Entropy, Platform, SystemClock, SystemEntropy};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -75,7 +76,9 @@ async fn run_in(place: &Place, config: &Config, seats: u32, mut signals: Signals
     let mut server_config = ServerConfig::of(config);
     // The peer port uses any free port, and no other node needs to know it.
     server_config.advertise = None;
-    let migrated = migration.run(&server_config, &keys.identity, &surroundings, signals.stop.wait());
+    // Only peers would read the end of the certificate.
+    let node = (&keys.identity, At::default());
+    let migrated = migration.run(&server_config, node, &surroundings, signals.stop.wait());
     if !Box::pin(migrated).await? {
         return Ok(());
     }

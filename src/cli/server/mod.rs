@@ -125,7 +125,8 @@ async fn run(config: &Config) -> Answered {
                 () = signals.stop.wait() => {}
             }
         };
-        let migrated = replace(&mut migration, Migration::NotNeeded).run(&settings, &file.identity, &platform, stopped);
+        let node = (&file.identity, file.certified()?.unwrap_or_default().end);
+        let migrated = replace(&mut migration, Migration::NotNeeded).run(&settings, node, &platform, stopped);
         if !Box::pin(migrated).await.map_err(explain)? {
             return Ok(());
         }
