@@ -30,18 +30,12 @@ pub async fn follow_setting(
     platform: &Platform,
     config: &ServerConfig,
 ) -> Result<bool> {
-    match epoch {
-        Some(number) => {
-            Recovery::open(identity, platform.clone(), config)
-                .await?
-                .begin_once(number)
-                .await
-        }
-        None => {
-            marker_files::remove(&platform.disk, SPENT).await?;
-            Ok(false)
-        }
-    }
+    let Some(number) = epoch else {
+        marker_files::remove(&platform.disk, SPENT).await?;
+        return Ok(false);
+    };
+    let recovery = Recovery::open(identity, platform.clone(), config).await?;
+    recovery.begin_once(number).await
 }
 
 /// A recovery that has not changed anything yet.

@@ -34,15 +34,19 @@ def check_refusal(node: Node, usher: Path) -> None:
     assert files(node.data) == before
 
 
+def wait_for_warning(node: Node, text: str) -> None:
+    until(lambda: node.check_runs() and text in node.logged(since_start=True), text)
+
+
 def start_majority(nodes: Sequence[Node], usher: Path) -> None:
     """Starts two of three nodes, which elect a leader but must not raise the version."""
     formats = [format_of(node) for node in nodes]
     for node in nodes[:2]:
         node.usher = usher
         node.spawn(FROM_OLDER)
-        until(lambda node=node: node.check_runs() and "waiting for node" in node.logged(since_start=True), "a warning")
+        wait_for_warning(node, "waiting for node")
     for node in nodes[:2]:
-        until(lambda node=node: " and " not in str(node.ops("/readyz").body), "only the third node is missing")
+        wait_for_warning(node, f"({nodes[2].name}) to run")
         assert node.ops("/livez").status == 200 and node.ops("/readyz").status == 503
     # That nothing happens cannot be waited for. An election takes less than half a second.
     time.sleep(1.5)
