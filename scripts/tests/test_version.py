@@ -54,7 +54,7 @@ def test_a_version_is_set_everywhere_and_nothing_else_changes(copy: Path) -> Non
         "sdk/java/README.md",
     ):
         assert CURRENT not in after[name]
-    assert "an SDK before 0.3.0" in after["docs/operate/upgrade.md"]
+    assert "together with those of 0.5.0" in after["docs/operate/upgrade.md"]
     for package in tomllib.loads(after["Cargo.lock"])["package"]:
         assert (package["version"] == NEW) == ("source" not in package)
 
