@@ -20,7 +20,6 @@ mod types {
 pub(crate) mod state;
 
 pub(crate) mod rules {
-    pub(crate) mod calendar;
     pub(crate) mod change;
     mod exchange;
     pub(crate) mod funds;
@@ -29,6 +28,7 @@ pub(crate) mod rules {
     pub(crate) mod period;
     pub(crate) mod read;
     pub(crate) mod terms;
+    pub(crate) mod version_5;
 }
 
 pub(crate) mod invariants;

@@ -8,7 +8,7 @@ use crate::catalogue::{
 };
 use crate::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use crate::ledger::Ledger;
-use crate::meter::rules::calendar::NewEnd;
+use crate::meter::rules::version_5::NewEnd;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{already_exists, check_version, not_allowed, not_found};
 use crate::time::At;
