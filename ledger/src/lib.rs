@@ -64,6 +64,7 @@ pub mod history;
 pub mod loan;
 pub mod meter;
 pub mod people;
+pub mod sale;
 pub mod seat;
 pub mod sharing;
 pub mod site;

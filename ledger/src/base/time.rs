@@ -55,6 +55,11 @@ impl At {
     pub const fn day(self) -> u64 {
         self.0 / 86_400_000
     }
+
+    /// This time as an optional end: `None` for [`At::MAX`].
+    pub const fn unless_never(self) -> Option<Self> {
+        if self.0 == u64::MAX { None } else { Some(self) }
+    }
 }
 
 /// The maximum advance of session time from one entry to the next. Ticks occur every 500 ms, so the limit has no effect
@@ -74,6 +79,11 @@ impl Span {
     /// A duration of `seconds` seconds.
     pub const fn from_secs(seconds: u64) -> Self {
         Self(seconds.saturating_mul(1_000))
+    }
+
+    /// A duration of `days` days of 24 hours.
+    pub const fn from_days(days: u64) -> Self {
+        Self::from_secs(days.saturating_mul(86_400))
     }
 
     /// The duration in milliseconds.

@@ -32,6 +32,7 @@ pub(crate) mod rules {
     pub(crate) mod read;
     pub(crate) mod temporary;
     pub(crate) mod usable;
+    mod version_5;
 }
 
 pub(crate) mod invariants {

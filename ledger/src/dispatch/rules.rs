@@ -41,15 +41,15 @@ impl Ledger {
             Command::UpdateProduct(update) => self.update_product(update),
             Command::CreateCustomer(create) => self.create_customer(create),
             Command::UpdateCustomer(update) => self.update_customer(update),
-            Command::SuspendLicense { license, reason } => self.suspend_license(*license, reason),
-            Command::ReinstateLicense { license } => self.reinstate_license(*license),
+            Command::SuspendLicense { license, reason } => self.suspend_license(actor, *license, reason),
+            Command::ReinstateLicense { license } => self.reinstate_license(actor, *license),
             Command::RevokeLicense { license, reason } => self.revoke_license(*license, reason),
-            Command::ExtendLicense { license, expires_at } => self.extend_license(*license, *expires_at),
+            Command::ExtendLicense { license, expires_at } => self.extend_license(actor, *license, *expires_at),
             Command::RenewLicense {
                 license,
                 if_version,
                 expires_at,
-            } => self.renew_license(*license, *if_version, *expires_at),
+            } => self.renew_license(actor, *license, *if_version, *expires_at),
             Command::MoveLicense {
                 license,
                 if_version,
@@ -157,6 +157,8 @@ impl Ledger {
             Command::Report(report) => self.report(report),
             Command::Spend(spend) => self.spend(spend),
             Command::ChangeMeter(change) => self.change_meter(actor, change),
+            Command::StateLicense(state) => self.state_license(actor, state),
+            Command::UndoChange { license, if_version } => self.undo_change(actor, *license, *if_version),
         }
     }
 }

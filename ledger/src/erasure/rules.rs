@@ -13,6 +13,7 @@ use crate::id::{CustomerId, LicenseId, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
 use crate::reject::not_allowed;
+use crate::sale::Cause;
 use crate::seat::{ClientInfo, ENDED_AT_ONCE_MAX, EndCause};
 use crate::sharing::{LicenseRules, Requester, Rules};
 use crate::version::Feature;
@@ -62,9 +63,12 @@ impl Ledger {
         let Some(license) = self.license(id).cloned() else {
             return;
         };
+        let has_note = self.suspended_for(&license).first() == Some(&Cause::Staff);
+        self.erase_note(id, ERASED);
         let reason = ERASED.into();
         let status = match license.status {
             LicenseStatus::Active => return,
+            LicenseStatus::Suspended { .. } if !has_note && self.supports(Feature::Sales) => return,
             LicenseStatus::Suspended { .. } => LicenseStatus::Suspended { reason },
             LicenseStatus::Revoked { .. } => LicenseStatus::Revoked { reason },
         };

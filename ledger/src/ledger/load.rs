@@ -211,6 +211,12 @@ impl Ledger {
             let row = RowKey::Assignment(assignment.license, assignment.holder);
             self.check_license(row, assignment.license)?;
         }
+        for row in self.sales.statements.iter() {
+            self.check_license(RowKey::StatementsOfLicense(row.license), row.license)?;
+        }
+        for row in self.sales.last_changes.iter() {
+            self.check_license(RowKey::LastChange(row.license), row.license)?;
+        }
         for row in self.catalogue.temporary.seats.iter() {
             self.check_license(RowKey::ExtraSeats(row.license), row.license)?;
         }

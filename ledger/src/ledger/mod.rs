@@ -38,6 +38,7 @@ use crate::people::state::persons::People;
 use crate::row::rows::Rows;
 use crate::row::tables::tables;
 use crate::row::{Row, RowKey, Table};
+use crate::sale::state::Sales;
 use crate::seat::state::assignments::Assignments;
 use crate::seat::state::machines::Machines;
 use crate::seat::state::offline_apps::OfflineApps;
@@ -52,6 +53,7 @@ use crate::time::{At, SESSION_TIME_STEP_MAX, SessionTime};
 pub struct Ledger {
     pub(crate) meta: Meta,
     pub(crate) catalogue: Catalogue,
+    pub(crate) sales: Box<Sales>,
     pub(crate) sessions: Sessions,
     pub(crate) offline_apps: OfflineApps,
     pub(crate) machines: Machines,

@@ -20,6 +20,7 @@ mod types {
 pub(crate) mod state;
 
 pub(crate) mod rules {
+    mod calendar;
     pub(crate) mod change;
     mod exchange;
     pub(crate) mod funds;

@@ -7,11 +7,12 @@ use crate::catalogue::{Entitlement, Entitlements, PlanTerms, TokenLimits, json_b
 use crate::history::{History, RETENTION_DAYS_MAX};
 use crate::outcome::Rejection;
 use crate::people::{EMAIL_CHARS_MAX, ProviderTerms, User, is_email};
+use crate::sale::Purchases;
 use crate::seat::{ClientInfo, heartbeat_max};
 use crate::time::{At, Span};
 
 /// The maximum for seats, for overage and for the limit of offline apps.
-pub(crate) const SEATS_MAX: u32 = 10_000_000;
+pub(crate) const SEATS_MAX: u32 = Purchases::SEATS_MAX;
 const SESSIONS_PER_HOLDER_MAX: u32 = 10_000;
 const TTL_MIN: Span = Span::from_secs(2);
 const TTL_MAX: Span = Span::from_secs(30 * 86_400);

@@ -51,6 +51,7 @@ pub mod stripe;
 pub mod summary;
 mod sync;
 mod terms;
+mod version_5;
 pub mod wanted;
 pub mod worker;
 

@@ -246,7 +246,12 @@ fn change_block(license: &License, sale: &mut Sale, wanted: Option<Block>) -> Op
         return None;
     }
     let own = sale.block.take();
-    let is_suspended_by_billing = own.is_some_and(|own| license.status.is_suspended_for(own.reason()));
+    let is_suspended_by_billing = own.is_some_and(|own| {
+        license.status
+            == LicenseStatus::Suspended {
+                reason: own.reason().into(),
+            }
+    });
     let action = match (&license.status, wanted) {
         (LicenseStatus::Suspended { .. }, _) if !is_suspended_by_billing => return None,
         (_, Some(Block::Refunded)) => LicenseAction::Revoke(Block::Refunded.reason().into()),

@@ -224,6 +224,7 @@ impl Transaction {
             LicenseChange::Act { license, .. } => *license,
             LicenseChange::Set(set) => set.license.id(),
             LicenseChange::Put(put) => put.license.id(),
+            LicenseChange::State(state) => state.license.license.id(),
         })
     }
 
@@ -234,6 +235,7 @@ impl Transaction {
             LicenseChange::Update(_) | LicenseChange::Act { .. } => return None,
             LicenseChange::Set(set) => &set.license,
             LicenseChange::Put(put) => &put.license,
+            LicenseChange::State(state) => &state.license.license,
         };
         match write {
             Write::Create(new) => Some(new.id),

@@ -13,9 +13,9 @@ use ledger::command::{Command, Proposal};
 use ledger::erasure::{ERASED_CUSTOMER, Erase, Personal, RECORDS_MAX};
 use ledger::id::CustomerId;
 use ledger::outcome::{Outcome, Rejection};
+use ledger::sale::Cause;
 use ledger::seat::ENDED_AT_ONCE_MAX;
 use ledger::sharing::{LicenseRules, Rules, Subject};
-use ledger::site::NOT_GRANTED;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::problem::ApiError;
@@ -112,17 +112,15 @@ pub(crate) fn hiding(indexes: &[u64]) -> Vec<Command> {
 
 /// Returns the texts that no ordinary command can change, so that only an `Erase` command can remove them.
 fn texts(ledger: &Ledger, rows: &Rows, records: &Records<'_>) -> Vec<Personal> {
-    // Billing's own reasons are kept, because usher recognises its own suspensions by them.
-    let own = [
-        Block::Disputed.reason(),
-        Block::Paused.reason(),
-        Block::Refunded.reason(),
-        NOT_GRANTED,
-        usher_licenses::licenses::unused::WITHDRAWN,
-    ];
-    let reasons = rows.licenses.iter().filter(|license| match &license.status {
-        LicenseStatus::Active => false,
-        LicenseStatus::Suspended { reason } | LicenseStatus::Revoked { reason } => !own.contains(&&**reason),
+    // Only what a person wrote can be personal.
+    let reasons = rows.licenses.iter().filter(|license| {
+        let is_written = match &license.status {
+            LicenseStatus::Active | LicenseStatus::Suspended { .. } => {
+                ledger.suspended_for(license).contains(&Cause::Staff)
+            }
+            LicenseStatus::Revoked { reason } => &**reason != Block::Refunded.reason(),
+        };
+        is_written || ledger.keeps_earlier_statements(license.id)
     });
     let unused = rows.rules.iter().filter(|row| !ledger.uses_rules(row.license));
     let live = rows.sessions.iter().map(|(session, _)| session.no);

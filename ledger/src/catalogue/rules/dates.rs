@@ -95,14 +95,7 @@ impl Ledger {
         let used = LicenseSetting::FirstUse(Some(FirstUse::At(at)));
         self.change_license_settings(license, &[LicenseSetting::Dates(dates), used]);
         if updates.is_some() {
-            let update = UpdateLicense {
-                id: license,
-                if_version: None,
-                plan: None,
-                seats: None,
-                entitlements: None,
-                key: None,
-            };
+            let update = UpdateLicense::unchanged(license, None);
             let command = PutLicense::with_dates(Write::Update(update), dates).into();
             self.record(Actor::System, AuditEvent::Changed { command });
         }

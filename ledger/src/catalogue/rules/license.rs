@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use crate::actor::Actor;
 use crate::catalogue::{
-    CreateLicense, Dates, Entitlements, License, LicenseSetting, LicenseStatus, Plan, PutLicense, UpdateLicense,
+    CreateLicense, Entitlements, License, LicenseSetting, LicenseStatus, Plan, PutLicense, UpdateLicense,
 };
 use crate::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use crate::ledger::Ledger;
-use crate::meter::rules::version_5::NewEnd;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{already_exists, check_version, not_allowed, not_found};
+use crate::sale::{PaidFor, Statement};
 use crate::time::At;
 use crate::validate;
 use crate::version::Feature;
@@ -20,6 +20,15 @@ const REVOKED: &str = "the license was revoked, which is final; create a new one
 
 impl Ledger {
     pub(crate) fn put_license(&mut self, actor: Actor, put: &PutLicense) -> Result<Outcome, Rejection> {
+        match put.license {
+            _ if !self.supports(Feature::Sales) => self.put_license_at_version_5(actor, put),
+            Write::Create(_) => self.write_license(actor, put),
+            Write::Update(_) => self.change_by_staff(actor, put, &[]),
+        }
+    }
+
+    /// Checks and stores the values of a command as they are.
+    pub(crate) fn write_license(&mut self, actor: Actor, put: &PutLicense) -> Result<Outcome, Rejection> {
         let checked = |setting: &LicenseSetting| match setting {
             LicenseSetting::Dates(dates) => self.checked_dates(&put.license, *dates).map(LicenseSetting::Dates),
             LicenseSetting::CombinesRules(_) | LicenseSetting::ShowsNames(_) | LicenseSetting::ShownGroups(_) => {
@@ -30,28 +39,23 @@ impl Ledger {
             LicenseSetting::FirstUse(first_use) => {
                 self.check_first_use(&put.license, *first_use).map(|()| setting.clone())
             }
+            LicenseSetting::PeriodsFrom(_) | LicenseSetting::NextPeriodsFrom(_) | LicenseSetting::PeriodStarts(_)
+                if self.supports(Feature::Sales) =>
+            {
+                Err(not_allowed("the periods of meters follow from payments"))
+            }
             LicenseSetting::Redeemable(_)
             | LicenseSetting::PeriodsFrom(_)
             | LicenseSetting::NextPeriodsFrom(_)
             | LicenseSetting::PeriodStarts(_) => Ok(setting.clone()),
         };
         let settings = put.settings.iter().map(checked).collect::<Result<Vec<_>, _>>()?;
-        let ended = self.periods_ended_by(put);
         let outcome = match &put.license {
             Write::Create(create) => self.create_license(create)?,
             Write::Update(update) => self.update_license(actor, update)?,
         };
         if !settings.is_empty() {
             self.change_license_settings(put.license.id(), &settings);
-        }
-        self.restart_periods(ended);
-        if (settings.iter()).any(|setting| {
-            matches!(
-                setting,
-                LicenseSetting::NextPeriodsFrom(_) | LicenseSetting::PeriodStarts(_)
-            )
-        }) {
-            self.update_periods(put.license.id());
         }
         Ok(outcome)
     }
@@ -82,34 +86,10 @@ impl Ledger {
             return Err(already_exists(Kind::License, "id"));
         }
         self.check_key(&create.key)?;
-        let CreateLicense {
-            id,
-            plan,
-            customer,
-            key,
-            key_hint,
-            seats,
-            expires_at,
-            entitlements,
-            ..
-        } = create.clone();
-        let granted_until = self.add_pool(plan, id);
-        let expires_at = expires_at.or(granted_until);
-        self.catalogue.put_license(License {
-            id,
-            plan,
-            customer,
-            key,
-            key_hint,
-            seats,
-            starts_at,
-            expires_at,
-            status: LicenseStatus::Active,
-            entitlements,
-            created_at: self.meta.at,
-            version: 1,
-        });
-        self.limit_new_pool(id);
+        let mut license = License::new(create.clone(), self.meta.at);
+        license.expires_at = license.expires_at.or(self.add_pool(create.plan, create.id));
+        self.catalogue.put_license(license);
+        self.limit_new_pool(create.id);
         Ok(Outcome::Changed { version: 1 })
     }
 
@@ -142,7 +122,9 @@ impl Ledger {
         if !self.is_same_kind(plan_before, license.plan) {
             self.leave_kind(actor, license.id);
         }
-        self.begin_year(license.id, license.plan);
+        if !self.supports(Feature::Sales) {
+            self.begin_year(license.id, license.plan);
+        }
         Ok(self.change_license(license))
     }
 
@@ -161,27 +143,51 @@ impl Ledger {
 
     /// Suspends a license. Live sessions continue until their next heartbeat, which is rejected, or until their ttl
     /// ends.
-    pub(crate) fn suspend_license(&mut self, id: LicenseId, reason: &Arc<str>) -> Result<Outcome, Rejection> {
-        validate::reason(reason)?;
-        let mut license = self.standing_license(id)?;
-        if license.status != LicenseStatus::Active {
-            return Err(not_allowed(
-                "the license is suspended already; reinstate it to suspend it for another reason",
-            ));
+    pub(crate) fn suspend_license(
+        &mut self,
+        actor: Actor,
+        id: LicenseId,
+        reason: &Arc<str>,
+    ) -> Result<Outcome, Rejection> {
+        if !self.supports(Feature::Sales) {
+            return self.suspend_at_version_5(id, reason);
         }
-        license.status = LicenseStatus::Suspended {
-            reason: Arc::clone(reason),
-        };
-        Ok(self.change_license(license))
+        self.state_by_staff(actor, id, None, Statement::Suspend(Arc::clone(reason)))
     }
 
-    pub(crate) fn reinstate_license(&mut self, id: LicenseId) -> Result<Outcome, Rejection> {
-        let mut license = self.standing_license(id)?;
-        if license.status == LicenseStatus::Active {
-            return Err(not_allowed("the license is not suspended"));
+    pub(crate) fn reinstate_license(&mut self, actor: Actor, id: LicenseId) -> Result<Outcome, Rejection> {
+        if !self.supports(Feature::Sales) {
+            return self.reinstate_at_version_5(id);
         }
-        license.status = LicenseStatus::Active;
-        Ok(self.change_license(license))
+        self.state_by_staff(actor, id, None, Statement::Reinstate { all: true })
+    }
+
+    /// Changes a license's end in either direction, even after it has passed. An earlier end applies to each session
+    /// from its next heartbeat; tokens that were signed before keep their old end.
+    pub(crate) fn extend_license(
+        &mut self,
+        actor: Actor,
+        id: LicenseId,
+        end: Option<At>,
+    ) -> Result<Outcome, Rejection> {
+        if !self.supports(Feature::Sales) {
+            return self.extend_at_version_5(id, end);
+        }
+        self.state_by_staff(actor, id, None, Statement::End(end))
+    }
+
+    pub(crate) fn renew_license(
+        &mut self,
+        actor: Actor,
+        id: LicenseId,
+        read: u32,
+        until: At,
+    ) -> Result<Outcome, Rejection> {
+        if !self.supports(Feature::Sales) {
+            return self.renew_at_version_5(id, read, until);
+        }
+        let by = PaidFor::Date;
+        self.state_by_staff(actor, id, Some(read), Statement::Extend { until, by })
     }
 
     /// Revokes a license permanently. Its sessions end in the same way as those of a suspended license.
@@ -194,37 +200,6 @@ impl Ledger {
         let outcome = self.change_license(license);
         self.free_with_permits(id);
         Ok(outcome)
-    }
-
-    /// Sets an end that a person has chosen. The periods of meters can follow it.
-    pub(crate) fn extend_license(&mut self, id: LicenseId, expires_at: Option<At>) -> Result<Outcome, Rejection> {
-        let license = self.standing_license(id)?;
-        validate::license_dates(license.starts_at, expires_at)?;
-        if let Some(end) = expires_at {
-            self.follow_renewal(id, NewEnd::Date(end));
-        }
-        self.move_end(id, expires_at)
-    }
-
-    /// Changes a license's end in either direction, even after it has passed. An earlier end applies to each session
-    /// from its next heartbeat; tokens that were signed before keep their old end.
-    pub(crate) fn move_end(&mut self, id: LicenseId, expires_at: Option<At>) -> Result<Outcome, Rejection> {
-        let mut license = self.standing_license(id)?;
-        validate::license_dates(license.starts_at, expires_at)?;
-        self.keep_first_use(id);
-        license.expires_at = expires_at;
-        let outcome = self.change_license(license);
-        let dates = self.catalogue.own_dates(id);
-        self.put_dates(id, Dates { term: None, ..dates });
-        Ok(outcome)
-    }
-
-    pub(crate) fn renew_license(&mut self, id: LicenseId, read: u32, expires_at: At) -> Result<Outcome, Rejection> {
-        let license = self.standing_license(id)?;
-        check_version(Kind::License, Some(read), license.version)?;
-        validate::license_dates(license.starts_at, Some(expires_at))?;
-        self.follow_renewal(id, NewEnd::Added(expires_at));
-        self.move_end(id, Some(expires_at))
     }
 
     /// Moves a license to another customer. The key, the seats in use and the named seats stay with the license.
@@ -274,7 +249,7 @@ impl Ledger {
         Ok(())
     }
 
-    fn check_same_product(&self, before: PlanId, after: PlanId) -> Result<(), Rejection> {
+    pub(crate) fn check_same_product(&self, before: PlanId, after: PlanId) -> Result<(), Rejection> {
         let product = |id| self.catalogue.plans.get(id).map(|plan| plan.product);
         let after = product(after).ok_or(not_found(Kind::Plan))?;
         if product(before) == Some(after) {

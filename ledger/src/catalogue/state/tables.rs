@@ -53,6 +53,13 @@ impl Catalogue {
         self.plans.get(*self.index.plans.get(&(product, Arc::from(code)))?)
     }
 
+    /// A product's plans in the order of their codes.
+    pub(crate) fn plans_of(&self, product: ProductId) -> impl Iterator<Item = &Plan> {
+        let found = self.index.plans.range((product, Arc::from(""))..);
+        let own = found.take_while(move |((of, _), _)| *of == product);
+        own.filter_map(|(_, plan)| self.plans.get(*plan))
+    }
+
     pub(crate) fn customer_by_reference(&self, reference: &str) -> Option<&Customer> {
         self.customers.get(*self.index.customers.get(reference)?)
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::catalogue::{Entitlements, PlanTerms};
+use crate::catalogue::{Entitlements, License, LicenseStatus, PlanTerms};
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::time::At;
 use crate::write::Write;
@@ -121,6 +121,40 @@ pub struct UpdateLicense {
     pub entitlements: Option<Entitlements>,
     /// A new key's hash and last characters. The old key stops working immediately; live sessions continue.
     pub key: Option<(SecretHash, Arc<str>)>,
+}
+
+impl UpdateLicense {
+    /// A change that names no field.
+    pub const fn unchanged(id: LicenseId, if_version: Option<u32>) -> Self {
+        Self {
+            id,
+            if_version,
+            plan: None,
+            seats: None,
+            entitlements: None,
+            key: None,
+        }
+    }
+}
+
+impl License {
+    /// The row of a license that is created at `now`.
+    pub(crate) fn new(create: CreateLicense, now: At) -> Self {
+        Self {
+            id: create.id,
+            plan: create.plan,
+            customer: create.customer,
+            key: create.key,
+            key_hint: create.key_hint,
+            seats: create.seats,
+            starts_at: create.starts_at.unwrap_or(now),
+            expires_at: create.expires_at,
+            status: LicenseStatus::Active,
+            entitlements: create.entitlements,
+            created_at: now,
+            version: 1,
+        }
+    }
 }
 
 impl Write<CreatePlan, UpdatePlan> {

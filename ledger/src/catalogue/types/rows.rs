@@ -186,14 +186,6 @@ pub enum LicenseStatus {
     },
 }
 
-impl LicenseStatus {
-    /// Whether the license is suspended with this reason. usher recognises its own suspensions by their fixed texts,
-    /// because released versions store nothing else about the cause.
-    pub fn is_suspended_for(&self, text: &str) -> bool {
-        matches!(self, Self::Suspended { reason } if **reason == *text)
-    }
-}
-
 /// A license: the right to use N seats of a plan until a date.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct License {

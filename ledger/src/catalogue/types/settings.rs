@@ -152,8 +152,8 @@ settings! {
     FirstUse(first_use: Option<FirstUse>) needs SoldElsewhere;
     /// Whether the holder of the key may move the license to their own account. Any move ends that.
     Redeemable(redeemable: bool) needs SoldElsewhere;
-    /// The time from which the periods of meters count, if a new purchase has continued the license. A change closes the
-    /// open periods.
+    /// The time from which the periods of meters count, if a new purchase has continued the license. Only cluster
+    /// version 5 writes this setting and the next two.
     PeriodsFrom(periods_from: Option<At>) needs Meters;
     /// The end of a term that was renewed early. The periods of meters end then, and count from then.
     NextPeriodsFrom(next_periods_from: Option<At>) needs Meters;
@@ -217,6 +217,14 @@ impl PutLicense {
     pub fn with_dates(license: Write<CreateLicense, UpdateLicense>, dates: Dates) -> Self {
         let settings = vec![LicenseSetting::Dates(dates)];
         Self { license, settings }
+    }
+
+    /// The dates that the command sets.
+    pub(crate) fn dates(&self) -> Option<Dates> {
+        self.settings.iter().rev().find_map(|setting| match setting {
+            LicenseSetting::Dates(dates) => Some(*dates),
+            _ => None,
+        })
     }
 
     pub(crate) fn needs(&self) -> Feature {

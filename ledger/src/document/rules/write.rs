@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use crate::actor::Actor;
 use crate::catalogue::Dates;
 use crate::command::Command;
-use crate::document::{BODY_BYTES_MAX, Document, LicenseChange, WRITES_MAX, WriteDocuments};
+use crate::document::{BODY_BYTES_MAX, Document, LicenseAction, LicenseChange, WRITES_MAX, WriteDocuments};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{check_version, not_allowed, not_found};
 use crate::time::Span;
 use crate::validate;
+use crate::version::Feature;
 use crate::write::Write;
 
 impl Ledger {
@@ -29,9 +30,15 @@ impl Ledger {
         // unchanged.
         if let Some(change) = command.license.clone() {
             if let LicenseChange::Act {
-                license, if_version, ..
+                license,
+                if_version,
+                ref action,
             } = change
             {
+                // Its writer decided before the upgrade was finished, and must state its facts instead.
+                if self.supports(Feature::Sales) && !matches!(action, LicenseAction::Revoke(_)) {
+                    return Err(Rejection::DocumentChanged);
+                }
                 let version = self.license(license).ok_or(not_found(Kind::License))?.version;
                 check_version(Kind::License, Some(if_version), version)?;
             }
@@ -64,7 +71,7 @@ impl Ledger {
 
     /// Rejects a move to a plan with another kind of seat. Only an operator may do that, because it frees all the
     /// license's seats.
-    fn check_kind_stays(&self, command: &Command) -> Result<(), Rejection> {
+    pub(crate) fn check_kind_stays(&self, command: &Command) -> Result<(), Rejection> {
         let Some(Write::Update(update)) = command.license_write().map(|put| put.license) else {
             return Ok(());
         };

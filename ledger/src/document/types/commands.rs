@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::catalogue::{CreateLicense, PutLicense, SetLicense, UpdateLicense};
 use crate::document::DocumentKey;
 use crate::id::{LicenseId, Seq};
+use crate::sale::StateLicense;
 use crate::time::At;
 use crate::version::Feature;
 
@@ -60,6 +61,8 @@ pub enum LicenseChange {
     Set(Box<SetLicense>),
     /// Create or change the license, with any of its settings.
     Put(Box<PutLicense>),
+    /// State facts about the license.
+    State(Box<StateLicense>),
 }
 
 impl WriteDocuments {
@@ -70,11 +73,12 @@ impl WriteDocuments {
             }
             Some(LicenseChange::Set(_)) => Feature::LicenseDates,
             Some(LicenseChange::Put(put)) => put.needs(),
+            Some(LicenseChange::State(_)) => Feature::Sales,
         }
     }
 }
 
-/// A change of a license's state or end.
+/// A change of a license's state or end. From cluster version 6, only a revocation is accepted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LicenseAction {
     /// Suspend the license for a reason.

@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
-use crate::catalogue::{LicenseSetting, PutLicense};
 use crate::id::{LicenseId, MeterId, PlanId};
 use crate::ledger::Ledger;
 use crate::meter::{AMOUNT_MAX, Meter, MeterAccount, MeterEvent, Period, PeriodUse};
@@ -111,21 +110,6 @@ impl Ledger {
     pub(crate) fn drafts_now(&self, license: LicenseId) -> Vec<Drafts> {
         let accounts = self.meters.accounts_of(license);
         accounts.map(|it| self.draft_now(license, &it.name)).collect()
-    }
-
-    /// The periods that end because a command sets a new start of the periods. They have the terms from before it.
-    pub(crate) fn periods_ended_by(&self, put: &PutLicense) -> Vec<Drafts> {
-        let license = put.license.id();
-        let ends = |setting: &LicenseSetting, open: &MeterAccount| match setting {
-            LicenseSetting::PeriodsFrom(from) => *from != self.periods_from(license),
-            LicenseSetting::PeriodStarts(starts) => {
-                starts.of(open.period) > self.period_starts(license).of(open.period).max(Some(open.from))
-            }
-            _ => false,
-        };
-        let mut periods = self.drafts_now(license);
-        periods.retain(|(open, _)| put.settings.iter().any(|setting| ends(setting, &open.account)));
-        periods
     }
 
     /// Closes these periods now, and opens the next ones with the license's present terms.

@@ -1,28 +1,23 @@
-//! When the periods of a license's meters begin and end.
+//! How cluster version 5 moved the periods of meters. It knew only a license's end, and inferred from it what was paid.
+//! Logs of that version are replayed with these rules, so they must not change. No rule of a later version calls them.
 
-use super::period::Draft;
-use crate::catalogue::LicenseSetting;
+use super::period::{Draft, Drafts};
+use crate::catalogue::{LicenseSetting, PutLicense};
 use crate::id::{LicenseId, PlanId};
 use crate::ledger::Ledger;
-use crate::meter::{Meter, Period, PeriodStarts};
+use crate::meter::{Meter, MeterAccount, Period, PeriodStarts};
+use crate::sale::rules::released::{CLOCKS_DIFFER_MAX, short_rest};
 use crate::time::{At, Span};
 use crate::version::Feature;
 
-const fn days(count: u64) -> Span {
-    Span::from_secs(count * 86_400)
-}
-
-/// How far a payment provider's clock may be ahead of the cluster's.
-const CLOCKS_DIFFER_MAX: Span = days(1);
-
 /// A license that ends later than this is not paid by the month.
-const MONTH_WITH_GRACE_MAX: Span = days(62);
+const MONTH_WITH_GRACE_MAX: Span = Span::from_days(62);
 
 /// The shortest time that counts as paid: more than a usual grace time, less than a month.
-const PAID_MIN: Span = days(27);
+const PAID_MIN: Span = Span::from_days(27);
 
 /// How far a term in days can reach into a further month: 31 days from 1 February end on 4 March.
-const OVERHANG_MAX: Span = days(3);
+const OVERHANG_MAX: Span = Span::from_days(3);
 
 /// How a person has chosen a license's new end.
 #[derive(Debug, Clone, Copy)]
@@ -40,41 +35,12 @@ impl NewEnd {
     }
 }
 
-/// The longest rest of a term that its renewal joins to its own first period. A usual trial is not longer.
-const fn short_rest(period: Period) -> Span {
-    match period {
-        Period::Month => days(22),
-        Period::Year => days(93),
-        Period::Day | Period::Never => days(0),
-    }
-}
-
 /// The last moment before the final `span` of the time until `end`.
 const fn before(end: At, span: Span) -> At {
     At::from_ms(end.ms().saturating_sub(span.ms() + 1))
 }
 
 impl Ledger {
-    /// The start and the end of the license's period that contains `at`. The first period also contains all earlier times.
-    pub fn period_around(&self, license: LicenseId, period: Period, at: At) -> (At, At) {
-        let stored = self.first_period_start(license, period);
-        let later = [self.next_periods_from(license), self.next_start(license, period)];
-        let later = later.into_iter().flatten().filter(|next| *next >= stored);
-        let first = later.clone().filter(|next| *next <= at).max().unwrap_or(stored);
-        let Some(next) = later.filter(|next| *next > at).min() else {
-            return period.around(first, at);
-        };
-        // The last days before an early renewal begin no period.
-        let last_days = match period {
-            Period::Day | Period::Never => Span::default(),
-            Period::Month => OVERHANG_MAX,
-            Period::Year => PAID_MIN,
-        };
-        let last = before(next, last_days);
-        let (from, until) = period.around(first, at.min(last));
-        (from, if until > last { next } else { until })
-    }
-
     /// The time of the latest purchase that has begun new periods.
     pub fn periods_from(&self, license: LicenseId) -> Option<At> {
         let begun = self.next_periods_from(license).filter(|next| *next <= self.meta.at);
@@ -91,29 +57,13 @@ impl Ledger {
         self.catalogue.settings.listed(license).period_starts
     }
 
-    /// The start of a term that a person has added in advance, unless a purchase has begun other periods since.
     fn next_start(&self, license: LicenseId, period: Period) -> Option<At> {
-        let settings = self.catalogue.settings.listed(license);
-        let next = settings.period_starts.next_of(period);
-        next.filter(|_| settings.periods_from.is_none())
+        self.catalogue.settings.listed(license).next_start(period)
     }
 
-    /// Periods count from the latest purchase or renewal that has moved them, from the first use that started the license's
-    /// term, or else from its start. A renewal stores a start up to a short rest ahead. A later one is from before the clock
-    /// was set back, and is ignored.
     fn first_period_start(&self, license: LicenseId, period: Period) -> At {
-        let (settings, terms) = (
-            self.catalogue.settings.listed(license),
-            self.catalogue.known_terms(license),
-        );
-        let latest = self.meta.at.after(CLOCKS_DIFFER_MAX);
-        let is_begun = |from: &At| *from <= latest;
-        let renewed = settings.period_starts.of(period);
-        let renewed = renewed.filter(|from| *from <= latest.after(short_rest(period)));
-        let first_use = terms.dates.term.and_then(|term| term.started_at);
-        let first_use = first_use.or(settings.period_starts.first_use.filter(is_begun));
-        let stored = renewed.max(settings.periods_from.filter(is_begun));
-        stored.or(first_use).unwrap_or(terms.license.starts_at)
+        let mut starts = self.released_starts(self.catalogue.known_terms(license).license, period);
+        starts.next().unwrap_or_default()
     }
 
     fn counts_from_purchase(&self, license: LicenseId, period: Period) -> bool {
@@ -121,12 +71,7 @@ impl Ledger {
         settings.periods_from.max(settings.next_periods_from) > settings.period_starts.of(period)
     }
 
-    /// The end of the late period, if the allowance that is due at `reset` waits for the license's renewal. The old period
-    /// continues until that renewal, or until that end.
-    pub(crate) fn waits_until(&self, license: LicenseId, meter: Meter, reset: At) -> Option<At> {
-        meter
-            .allowance
-            .filter(|_| meter.period != Period::Day && reset < At::MAX)?;
+    pub(super) fn waits_until_at_version_5(&self, license: LicenseId, meter: Meter, reset: At) -> Option<At> {
         let terms = self.catalogue.known_terms(license);
         let end = terms.license.expires_at?;
         let last = end.after(terms.dates.late);
@@ -135,6 +80,21 @@ impl Ledger {
         // With overage, a year does not wait, because days that the renewal pays would be invoiced.
         let is_unpaid = meter.period != Period::Month && meter.overage == 0 && end < reset.after(PAID_MIN);
         (is_overhang || is_unpaid).then_some(last)
+    }
+
+    /// The periods that end because a command sets a new start of the periods. They have the terms from before it.
+    pub(crate) fn periods_ended_by(&self, put: &PutLicense) -> Vec<Drafts> {
+        let license = put.license.id();
+        let ends = |setting: &LicenseSetting, open: &MeterAccount| match setting {
+            LicenseSetting::PeriodsFrom(from) => *from != self.periods_from(license),
+            LicenseSetting::PeriodStarts(starts) => {
+                starts.of(open.period) > self.period_starts(license).of(open.period).max(Some(open.from))
+            }
+            _ => false,
+        };
+        let mut periods = self.drafts_now(license);
+        periods.retain(|(open, _)| put.settings.iter().any(|setting| ends(setting, &open.account)));
+        periods
     }
 
     /// Keeps the start of the periods before a new end replaces the license's term from first use.
@@ -200,7 +160,7 @@ impl Ledger {
             return None;
         } else if is_whole_from(old_end) {
             // An end at the last moment of a month moves nothing.
-            (reset_after(old_end) > old_end.after(days(1))).then_some(old_end)?
+            (reset_after(old_end) > old_end.after(Span::from_days(1))).then_some(old_end)?
         } else {
             // The new term can also replace the rest of the open period.
             let is_rest = matches!(new, NewEnd::Date(_)) && before(old_end, OVERHANG_MAX) < reset_after(at);

@@ -7,7 +7,7 @@ use crate::time::At;
 const DAY_MS: u64 = 86_400_000;
 
 /// How often a meter's allowance is renewed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Period {
     Day,
     Month,
@@ -15,7 +15,7 @@ pub enum Period {
     Never,
 }
 
-/// The starts of a license's periods that no purchase has set. A purchase after a start replaces it.
+/// Up to cluster version 5: the starts of a license's periods that no purchase has set. A purchase after a start replaces it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeriodStarts {
     /// The first use of a term that an end has replaced.
@@ -59,6 +59,8 @@ impl PeriodStarts {
 }
 
 impl Period {
+    pub const ALL: [Self; 4] = [Self::Day, Self::Month, Self::Year, Self::Never];
+
     /// The start and the end of the period that contains `at`, if the first period began at `first`. Months that count
     /// from the 31st end on the last day of a shorter month. [`Self::Never`] ends at [`At::MAX`].
     pub fn around(self, first: At, at: At) -> (At, At) {

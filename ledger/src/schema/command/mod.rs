@@ -35,6 +35,7 @@ use crate::people::{
     AcceptInvitation, AllowUserToken, CreateIdentityProvider, CreatePerson, NewInvitation, SetProvider, SignIn,
     SignInByProvider, UpdateIdentityProvider, UpdatePerson,
 };
+use crate::sale::StateLicense;
 use crate::seat::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith};
 use crate::sharing::{ChangeUnits, PutRules, Rules};
 use crate::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits, PutGrant};
@@ -82,7 +83,7 @@ pub enum Command {
         /// The operator's reason.
         reason: Arc<str>,
     },
-    /// Reinstate a suspended license.
+    /// Reinstate a suspended license, whatever has suspended it.
     ReinstateLicense {
         license: LicenseId,
     },
@@ -409,4 +410,12 @@ pub enum Command {
     Spend(Box<Spend>),
     /// Change one meter of a license.
     ChangeMeter(Box<ChangeMeter>),
+    /// State what was sold or given, or why a license is suspended.
+    StateLicense(Box<StateLicense>),
+    /// Undo the last change that staff made to a license.
+    UndoChange {
+        license: LicenseId,
+        /// The version that the caller read; the command is rejected if it has changed.
+        if_version: Option<u32>,
+    },
 }

@@ -14,6 +14,7 @@ use crate::catalogue::{
 use crate::command::Command;
 use crate::document::{LicenseAction, LicenseChange};
 use crate::loan::{BorrowWith, PutLoan};
+use crate::sale::StateLicense;
 use crate::seat::{AcquireWith, Acquirer, Detail, SeatRequest};
 use crate::site::{
     GrantedExtras, GrantedLicense, GrantedTerms, InstallGrant, InstallGrantWith, InstallGrantWithUnits, PutGrant,
@@ -78,6 +79,18 @@ impl From<PutLicense> for Command {
     }
 }
 
+impl From<StateLicense> for LicenseChange {
+    fn from(state: StateLicense) -> Self {
+        Self::State(Box::new(state))
+    }
+}
+
+impl From<StateLicense> for Command {
+    fn from(state: StateLicense) -> Self {
+        Self::StateLicense(Box::new(state))
+    }
+}
+
 /// Converts a change to the command with the same effect. The `if_version` of `Act` is dropped, so the caller must
 /// check it.
 impl From<LicenseChange> for Command {
@@ -87,6 +100,7 @@ impl From<LicenseChange> for Command {
             LicenseChange::Update(update) => Self::UpdateLicense(update),
             LicenseChange::Set(set) => Self::SetLicense(set),
             LicenseChange::Put(put) => Self::PutLicense(put),
+            LicenseChange::State(state) => Self::StateLicense(state),
             LicenseChange::Act { license, action, .. } => match action {
                 LicenseAction::Suspend(reason) => Self::SuspendLicense { license, reason },
                 LicenseAction::Reinstate => Self::ReinstateLicense { license },
@@ -203,7 +217,7 @@ impl LicenseChange {
             Self::Create(create) => Write::Create(create).into(),
             Self::Update(update) => Write::Update(update).into(),
             Self::Set(set) => (&*set).into(),
-            Self::Put(_) | Self::Act { .. } => return self,
+            Self::Put(_) | Self::Act { .. } | Self::State(_) => return self,
         };
         Self::Put(Box::new(put))
     }
@@ -288,6 +302,7 @@ impl Command {
             Self::UpdateLicense(update) => Some(Write::Update(update.clone()).into()),
             Self::SetLicense(set) => Some((&**set).into()),
             Self::PutLicense(put) => Some((**put).clone()),
+            Self::StateLicense(state) => Some(state.license.clone()),
             _ => None,
         }
     }

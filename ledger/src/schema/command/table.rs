@@ -238,6 +238,9 @@ impl Command {
             Self::Report(_) => ("report_use", Meters, Nothing, Allowed, Adds::Needed, Quiet),
             Self::Spend(it) => ("spend", Meters, Seat(it.license), Allowed, Adds::Nothing, Quiet),
             Self::ChangeMeter(it) => (it.change.name(), Meters, License(it.license), NO_METER_CHANGE, Adds::Needed, Effects),
+
+            Self::StateLicense(it) => ("state_license", Sales, License(it.license.license.id()), Allowed, it.license.license.adds(), Effects),
+            Self::UndoChange { license, .. } => ("undo_change", Sales, License(*license), Allowed, Adds::Nothing, Effects),
         }
     }
 }

@@ -64,6 +64,8 @@ macro_rules! tables {
             50 "top_ups" TopUps since V5: meter::TopUp(license: LicenseId, id: TopUpId) in meters.top_ups;
             51 "holds" Holds since V5: meter::Hold(id: HoldId) in meters.holds;
             52 "explanations" Explanations since V6: answer::Explanation(request: RequestId) in answers.explanations, sum unhashed;
+            53 "statements" Statements since V6: sale::StatementsOfLicense(license: LicenseId) in sales.statements;
+            54 "last_changes" LastChanges since V6: sale::LastChange(license: LicenseId) in sales.last_changes;
         }
     };
 }

@@ -19,6 +19,7 @@ use crate::id::{LicenseId, PlanId, ProductId};
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
 use crate::reject::not_allowed;
+use crate::sale::{Cause, StateLicense, Statement};
 use crate::seat::EndCause;
 use crate::site::{Allotment, GrantedAddition, GrantedLicense, GrantedTerms, NOT_GRANTED, Named, PutGrant, Site};
 use crate::time::At;
@@ -314,11 +315,17 @@ impl Ledger {
     }
 
     fn exclude(&mut self, license: LicenseId) {
-        self.run_for_grant(&Command::SuspendLicense {
-            license,
-            reason: NOT_GRANTED.into(),
-        });
+        self.set_excluded(license, true);
         self.end_seats_beyond(0, &[license].into());
+    }
+
+    fn set_excluded(&mut self, license: LicenseId, is_excluded: bool) {
+        let (statement, reason) = (Statement::Suspended(Cause::NotGranted, is_excluded), NOT_GRANTED.into());
+        self.run_for_grant(&match is_excluded {
+            _ if self.supports(Feature::Sales) => StateLicense::new(license, None, vec![statement]).into(),
+            true => Command::SuspendLicense { license, reason },
+            false => Command::ReinstateLicense { license },
+        });
     }
 
     /// Makes a license a pool of an allotment. The pool keeps `chosen_end` if that is before the allotment's end.
@@ -333,11 +340,16 @@ impl Ledger {
             self.run_for_grant(&Command::UpdateLicense(UpdateLicense {
                 plan: Some(allotment.plan),
                 entitlements: Some(Entitlements::new()),
-                ..unchanged(license)
+                ..UpdateLicense::unchanged(license, None)
             }));
         }
-        if pool.status.is_suspended_for(NOT_GRANTED) {
-            self.run_for_grant(&Command::ReinstateLicense { license });
+        if self
+            .statements(pool)
+            .suspensions
+            .iter()
+            .any(|it| it.cause == Cause::NotGranted)
+        {
+            self.set_excluded(license, false);
         }
         self.set_pool_end(
             license,
@@ -372,7 +384,7 @@ impl Ledger {
         for (pool, share) in reductions(self) {
             self.run_for_grant(&Command::UpdateLicense(UpdateLicense {
                 seats: Some(Some(share)),
-                ..unchanged(pool)
+                ..UpdateLicense::unchanged(pool, None)
             }));
         }
     }
@@ -416,15 +428,4 @@ impl Ledger {
 
 pub(super) const fn is_revoked(license: &License) -> bool {
     matches!(license.status, LicenseStatus::Revoked { .. })
-}
-
-pub(super) const fn unchanged(id: LicenseId) -> UpdateLicense {
-    UpdateLicense {
-        id,
-        if_version: None,
-        plan: None,
-        seats: None,
-        entitlements: None,
-        key: None,
-    }
 }

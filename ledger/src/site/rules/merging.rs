@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::install::{is_revoked, unchanged};
+use super::install::is_revoked;
 use crate::catalogue::{License, UpdateLicense};
 use crate::command::Command;
 use crate::id::{LicenseId, PlanId};
@@ -53,7 +53,7 @@ impl Ledger {
             if allotment.limit < u32::MAX && self.license(pool).is_some_and(|pool| pool.seats.is_none()) {
                 self.run_for_grant(&Command::UpdateLicense(UpdateLicense {
                     seats: Some(Some(allotment.limit.min(*seats))),
-                    ..unchanged(pool)
+                    ..UpdateLicense::unchanged(pool, None)
                 }));
             }
         }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::document::Collection;
 use crate::id::{LicenseId, PlanId};
+use crate::sale::Cause;
 use crate::sharing::Counts;
 use crate::time::At;
 
@@ -18,7 +19,7 @@ use crate::time::At;
 pub const POOLS_MAX: usize = 256;
 
 /// The reason that is given when a grant suspends licenses and ends sessions.
-pub const NOT_GRANTED: &str = "not covered by the vendor's grant";
+pub const NOT_GRANTED: &str = Cause::NotGranted.reason();
 
 /// On a vendor's cluster, a document in this collection marks the license with the same id as granted to a site. The
 /// ledger checks only whether the document exists.

@@ -6,19 +6,21 @@ use std::ops::Range;
 use ledger::Ledger;
 use ledger::catalogue::{CreateLicense, Dates, FirstUse, License, LicenseSetting, LicenseStatus, PutLicense, Term};
 use ledger::command::Command;
-use ledger::document::{Collection, LicenseAction, LicenseChange};
+use ledger::document::Collection;
 use ledger::id::{CustomerId, DocumentId, LicenseId, PlanId};
+use ledger::sale::{Cause, StateLicense, Statement};
 use ledger::time::{At, Span};
+use ledger::version::Feature;
 use ledger::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::counting::LicenseKind;
 use usher_licenses::licenses::dates::{TermFrom, calendar_days};
-use usher_licenses::licenses::unused::{WITHDRAWN, is_unused};
-use usher_node::documents::{Document, Transaction, id_of};
+use usher_licenses::licenses::unused::is_unused;
+use usher_node::documents::{Document, id_of};
 use usher_node::keyed_hash::LookupKey;
 use utoipa::ToSchema;
 
-use crate::{days, key};
+use crate::{days, key, version_5};
 
 /// How many consecutive licenses have ids with the same first bytes.
 const NEIGHBOURS: u32 = 500;
@@ -130,14 +132,13 @@ impl Batch {
     /// The command that suspends a license if it is neither used nor redeemed. It fails if either happens first.
     pub(super) fn suspension(&self, ledger: &Ledger, id: LicenseId) -> Option<Command> {
         let license = ledger.license(id)?;
-        let is_due = license.status == LicenseStatus::Active && !self.is_redeemed(license) && is_unused(ledger, id);
-        is_due.then(|| act(license, LicenseAction::Suspend(WITHDRAWN.into())))
+        let is_open = !matches!(license.status, LicenseStatus::Revoked { .. }) && !self.is_redeemed(license);
+        withdrawal(ledger, license, true).filter(|_| is_open && is_unused(ledger, id))
     }
 
     /// The command that undoes [`Self::suspension`]. A suspension for another reason stays.
     pub(super) fn reinstatement(ledger: &Ledger, id: LicenseId) -> Option<Command> {
-        let license = ledger.license(id)?;
-        (license.status.is_suspended_for(WITHDRAWN)).then(|| act(license, LicenseAction::Reinstate))
+        withdrawal(ledger, ledger.license(id)?, false)
     }
 
     pub(super) fn count(&self, ledger: &Ledger, id: LicenseId, counts: &mut Counts) {
@@ -155,12 +156,14 @@ impl Batch {
     }
 }
 
-fn act(license: &License, action: LicenseAction) -> Command {
-    let mut transaction = Transaction::default();
-    transaction.license(LicenseChange::Act {
-        license: license.id,
-        if_version: license.version,
-        action,
-    });
-    transaction.command()
+/// The command that adds or lifts the batch's own suspension, unless the license has that state.
+fn withdrawal(ledger: &Ledger, license: &License, is_withdrawn: bool) -> Option<Command> {
+    if ledger.suspended_for(license).contains(&Cause::Batch) == is_withdrawn {
+        return None;
+    }
+    if !ledger.supports(Feature::Sales) {
+        return version_5::withdrawal(license, is_withdrawn);
+    }
+    let statement = Statement::Suspended(Cause::Batch, is_withdrawn);
+    Some(StateLicense::new(license.id, Some(license.version), vec![statement]).into())
 }

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use ledger::Ledger;
 use ledger::catalogue::LicenseStatus;
 use ledger::id::LicenseId;
+use ledger::sale::Cause;
 
 use super::order::Buys;
 use super::owned::{Coverage, Origin};
@@ -12,7 +13,6 @@ use super::payment::{COMPARED, Payment, PaymentState};
 use super::upgrades::Chain;
 use crate::money::amount_text;
 use crate::record::{DEBIT_MAX, LOST_SHOWN, Sale};
-use crate::wanted::Block;
 
 impl Payment {
     /// Returns an alert if the license does not match this upgrade.
@@ -73,11 +73,10 @@ impl Payment {
         let Some(updates_end) = of_purchase.or(base.map(|base| base.updates_until.is_some())) else {
             return true;
         };
-        let status = ledger.license(license).map(|license| &license.status);
         // A suspension for a dispute is left out here, because it has a separate alert.
-        let is_stopped = status.is_some_and(|status| {
-            *status != LicenseStatus::Active && !status.is_suspended_for(Block::Disputed.reason())
-        });
+        let is_stopped = ledger
+            .license(license)
+            .is_some_and(|it| it.status != LicenseStatus::Active && ledger.suspended_for(it) != [Cause::Disputed]);
         match self.order.buys {
             Buys::License => purchase.is_none_or(|purchase| purchase.id != self.id),
             Buys::Seats | Buys::Upgrade | Buys::TopUp => is_stopped,

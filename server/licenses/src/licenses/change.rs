@@ -6,6 +6,7 @@ use ledger::catalogue::{Dates, FirstUse, License as Row, LicenseSetting, PutLice
 use ledger::command::Command;
 use ledger::id::LicenseId;
 use ledger::outcome::{Kind, Rejection};
+use ledger::sale::Cause;
 use ledger::time::Span;
 use ledger::write::Write;
 use serde::Deserialize;
@@ -20,7 +21,6 @@ use usher_api::http::text::{EntitlementName, Handle};
 use usher_api::http::time::{Timestamp, end};
 use utoipa::ToSchema;
 
-use super::unused::WITHDRAWN;
 use super::view::{License, named, shown};
 use crate::catalogue::archive::require_current;
 use crate::catalogue::entitlement_edits::{Edits, check_confirmed, merged};
@@ -206,7 +206,7 @@ pub(crate) async fn suspend_license(
 ) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let reason = request.value.reason.into();
-    let is_withdrawn = |ledger: &Ledger| Some(ledger.license(license)?.status.is_suspended_for(WITHDRAWN));
+    let is_withdrawn = |ledger: &Ledger| Some(ledger.suspended_for(ledger.license(license)?) == [Cause::Batch]);
     if api.cluster().ledger(is_withdrawn) == Some(true) {
         // A person's suspension replaces that of the batch, so that reinstating the batch does not lift it.
         api.propose(caller.one_of_many(&api, Command::ReinstateLicense { license }))

@@ -1,0 +1,66 @@
+//! Previews a change of a license by applying its command to a copy.
+
+use crate::actor::Actor;
+use crate::catalogue::UpdateLicense;
+use crate::command::Command;
+use crate::id::LicenseId;
+use crate::ledger::Ledger;
+use crate::outcome::{Kind, Rejection};
+use crate::reject::not_found;
+use crate::write::Write;
+
+impl Ledger {
+    /// Returns a ledger that has only this license, as the command would leave it, with its plans and its meters. It
+    /// has no sessions, activations and holds.
+    pub fn after_change(&self, actor: Actor, id: LicenseId, command: &Command) -> Result<Box<Self>, Rejection> {
+        let before = self.license(id).ok_or(not_found(Kind::License))?;
+        // The copy lacks the plans of other products, a site's other pools, and the license's rules and loans.
+        if let Some(Write::Update(UpdateLicense { plan: Some(plan), .. })) =
+            command.license_write().map(|it| it.license)
+        {
+            self.check_same_product(before.plan, plan)?;
+        }
+        self.check_grant(command)?;
+        let mut copy = self.copy_of(id);
+        copy.run(actor, command)?;
+        let after = copy.catalogue.known_terms(id).license;
+        self.check_plan_change(before, after.plan)?;
+        if after.seats != before.seats {
+            self.check_grant(&Command::UpdateLicense(UpdateLicense {
+                seats: Some(after.seats),
+                ..UpdateLicense::unchanged(id, None)
+            }))?;
+        }
+        Ok(copy)
+    }
+
+    fn copy_of(&self, id: LicenseId) -> Box<Self> {
+        let (mut copy, terms) = (Box::new(Self::new()), self.catalogue.known_terms(id));
+        copy.meta = self.meta.clone();
+        self.epochs.iter().for_each(|it| copy.epochs.put(it.clone()));
+        self.site.iter().for_each(|it| copy.site.put(it.clone()));
+        copy.catalogue.put_product(terms.product.clone());
+        for plan in self.catalogue.plans_of(terms.product.id) {
+            copy.catalogue.put_plan(plan.clone());
+            copy.put_plan_settings(plan.id, self.plan_settings(plan.id).clone());
+        }
+        copy.catalogue.put_license(terms.license.clone());
+        copy.change_license_settings(id, &self.catalogue.settings.of_license(id).to_list());
+        if let Some(extra) = self.extra_seats(id) {
+            copy.catalogue.temporary.put_seats(*extra);
+        }
+        if let Some(row) = self.sales.statements.get(id) {
+            copy.sales.statements.put(row.clone());
+        }
+        if let Some(row) = self.last_change(id) {
+            copy.sales.last_changes.put(row.clone());
+        }
+        for account in self.meters.accounts_of(id) {
+            copy.meters.put_account(account.clone());
+            for top_up in self.meters.unspent(id, account.id, self.meta.at) {
+                copy.meters.put_top_up(top_up.clone());
+            }
+        }
+        copy
+    }
+}
