@@ -155,12 +155,13 @@ impl Statements {
         change(self);
         // Added seats need a number to add to, and an upgrade says itself how many seats it adds.
         if (self.purchases.as_deref()).is_some_and(|it| it.seats > 0 || it.plan.is_some()) {
-            let plan = self.gifts().plan.unwrap_or(self.sale.plan);
-            self.sale.seats.get_or_insert_with(|| seats_of(plan));
+            self.sale.seats.get_or_insert(seats_of(self.sale.plan));
         }
         let (sale, after) = (self.sale, self.sold());
         self.change_gifts(|gifts| {
-            if gifts.seats.is_some() && count(after) != count(before) {
+            // A given plan also gives its seats, unless a number was sold.
+            let has_seats = gifts.seats.is_some() || (gifts.plan.is_some() && had != count(before));
+            if has_seats && (after.seats, count(after)) != (before.seats, count(before)) {
                 let sum = had.saturating_add(count(after)).saturating_sub(count(before));
                 gifts.seats = (sale.seller != Seller::Subscription).then_some(Some(sum.clamp(1, Purchases::SEATS_MAX)));
             }

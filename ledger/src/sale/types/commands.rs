@@ -43,7 +43,8 @@ pub enum Statement {
     Payment(Payment),
     /// All further purchases.
     Purchases(Purchases),
-    /// The buyer has paid for an upgrade from this plan. If staff gave that plan, the upgrade replaces it.
+    /// The buyer has paid for an upgrade from this plan. If staff gave that plan, the upgrade replaces it. It must come
+    /// after the purchases.
     UpgradedFrom(PlanId),
     /// What a writer had sold before cluster version 6. The license stays as it is.
     Adopt(Box<Adoption>),
