@@ -94,7 +94,7 @@ upgrade: network-namespace $(KIT) server ## Upgrade a cluster from 0.5.0 under l
 released:
 	@tests/upgrade/build-release.sh $(lastword $(RELEASES)) || [ $$? = 3 ]
 
-upgrade-quick: released $(KIT) server
+upgrade-quick: released selling-tools $(KIT) server
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/upgrade -k 'not back_and_forth and not stopped_cluster'
 
 drill: network-namespace $(KIT) server ## Delete the data of three nodes under load, and restore it from a scheduled backup

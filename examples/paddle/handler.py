@@ -77,18 +77,26 @@ def sold(order: Json, recurs: bool = False) -> Json | None:
     return {"email": buyer["email"], "name": buyer.get("name") or None, "plan": terms["usher_plan"], "seats": seats}
 
 
-def subscribed(subscription: Json, now: datetime, is_resumed: bool) -> Json | None:
-    if subscription["status"] not in ("trialing", "active", "past_due"):
-        return {"ended": True}
-    period = subscription["current_billing_period"]
-    end = datetime.fromisoformat(period["ends_at"]) + MARGIN
-    if subscription["status"] == "past_due":
-        end = min(end, now + GRACE)
-    # A resumed subscription pays for a new period, unless it continues the one in which it was paused.
-    begins_anew = is_resumed and now - datetime.fromisoformat(period["starts_at"]) < timedelta(hours=1)
-    periods_from = period["starts_at"] if begins_anew else subscription["first_billed_at"]
-    sale = sold(subscription, recurs=True)
-    return sale and sale | {"expires_at": end.isoformat(), "periods_from": periods_from}
+def paid_for(subscription: Json, length: timedelta) -> str:
+    if subscription["status"] == "trialing":
+        return "trial"
+    if subscription["billing_cycle"]["interval"] in ("day", "week") or length.days < 28:
+        return "date"
+    return "years" if length.days >= 365 else "months"
+
+
+def subscribed(subscription: Json, now: datetime) -> Json | None:
+    sale, status = sold(subscription, recurs=True), subscription["status"]
+    if status not in ("trialing", "active", "past_due"):
+        # A cancellation or a pause is no refund, so the days that staff gave remain.
+        return sale and sale | {"expires_at": now.isoformat()}
+    start, end = (datetime.fromisoformat(subscription["current_billing_period"][at]) for at in ("starts_at", "ends_at"))
+    if status == "past_due":
+        time = {"paid_until": start.isoformat(), "expires_at": min(end + MARGIN, now + GRACE).isoformat()}
+    else:
+        time = {"paid_until": end.isoformat(), "expires_at": (end + MARGIN).isoformat()}
+        time |= {"periods_from": start.isoformat(), "paid_for": paid_for(subscription, end - start)}
+    return sale and sale | time | {"renews": not subscription.get("scheduled_change")}
 
 
 def is_whole(adjustment: Json, order: Json, item: Json) -> bool:
@@ -117,7 +125,7 @@ def handle(event: Json) -> None:
     kind, data, as_of = event["event_type"], event["data"], event["occurred_at"]
     sale, state = data["id"], None
     if kind.startswith("subscription."):
-        state = subscribed(data, datetime.fromisoformat(as_of), kind == "subscription.resumed")
+        state = subscribed(data, datetime.fromisoformat(as_of))
     elif kind == "transaction.completed":
         state = sold(data)
     elif kind.startswith("adjustment."):

@@ -3,6 +3,7 @@
 
 use ledger::catalogue::{LicenseStatus, UpdateLicense};
 use ledger::command::Command;
+use ledger::sale::{self, PaidFor, StateLicense};
 use ledger::time::{At, Span};
 use usher_bench::splitmix::Chance;
 use usher_billing::days;
@@ -12,7 +13,7 @@ use usher_notices::mail::Kind;
 use usher_notices::mail::message::Message;
 
 use crate::variable;
-use crate::vendor::{PLANS, Vendor};
+use crate::vendor::{PLANS, SHOPS_SALE, Vendor};
 
 const ADDRESSES: [&str; 2] = ["ann@example.com", "bob@example.com"];
 
@@ -29,10 +30,12 @@ fn statement(chance: &mut Chance, nth: u64, now: At) -> Statement {
             expires_at,
             updates_until,
         },
-        periods_from: None,
+        payment: None,
+        paid_until: None,
+        renews: false,
     };
     Statement {
-        name: "shop/1".to_owned(),
+        name: SHOPS_SALE.to_owned(),
         as_of: now.after(Span::from_secs(nth)),
         sold: (chance.below(4) > 0).then_some(sold),
     }
@@ -40,7 +43,7 @@ fn statement(chance: &mut Chance, nth: u64, now: At) -> Statement {
 
 /// Runs one history. With `ignores_order`, every statement claims to be the newest when it arrives.
 fn run(seed: u64, ignores_order: bool) {
-    let (mut chance, mut vendor) = (Chance(seed), Vendor::new());
+    let (mut chance, mut vendor) = (Chance(seed), Vendor::for_seed(seed));
     let count = 1 + chance.below(5);
     let mut statements: Vec<_> = (0..count as u64)
         .map(|nth| statement(&mut chance, nth, vendor.now))
@@ -62,6 +65,9 @@ fn run(seed: u64, ignores_order: bool) {
                     .unwrap(),
             ),
         }
+    }
+    if chance.below(3) > 0 {
+        vendor.upgrade(seed.is_multiple_of(2));
     }
     // The shop repeats each statement until its call succeeds.
     let first = chance.below(count);
@@ -151,14 +157,16 @@ fn seats_and_time_that_were_added_here_stay_on_top_of_what_the_shop_states() {
         };
         let (email, name, key) = ("ann@example.com".into(), None, None);
         let statement = Statement {
-            name: "shop/1".to_owned(),
+            name: SHOPS_SALE.to_owned(),
             as_of: vendor.now,
             sold: Some(Sold {
                 email,
                 name,
                 key,
                 terms,
-                periods_from: None,
+                payment: None,
+                paid_until: None,
+                renews: false,
             }),
         };
         while let Some(command) = statement.next(&vendor.ledger, &vendor.lookup).unwrap() {
@@ -179,9 +187,12 @@ fn seats_and_time_that_were_added_here_stay_on_top_of_what_the_shop_states() {
         entitlements: None,
         key: None,
     };
-    let (license, expires_at) = (id, Some(start.after(days(40))));
+    let give_days = |until| {
+        let by = PaidFor::Date;
+        StateLicense::new(id, None, vec![sale::Statement::Extend { until, by }]).into()
+    };
     vendor.apply(Command::UpdateLicense(more_seats)).unwrap();
-    vendor.apply(Command::ExtendLicense { license, expires_at }).unwrap();
+    vendor.apply(give_days(start.after(days(40)))).unwrap();
     for (stated, expected) in [((6, 60), (8, 70)), ((5, 30), (7, 40))] {
         let license = state(&mut vendor, stated.0, stated.1);
         let end = start.after(days(expected.1));
@@ -190,8 +201,7 @@ fn seats_and_time_that_were_added_here_stay_on_top_of_what_the_shop_states() {
 
     // Three free days after a long lapse are three days.
     vendor.wait(days(400));
-    let expires_at = Some(start.after(days(403)));
-    vendor.apply(Command::ExtendLicense { license, expires_at }).unwrap();
+    vendor.apply(give_days(start.after(days(403)))).unwrap();
     let end = state(&mut vendor, 6, 430).expires_at.unwrap();
     assert_eq!(end.since(start).secs_ceil().div_ceil(86_400), 433);
 }

@@ -1,7 +1,7 @@
 //! Deliberate faults between the real reconciler and the real ledger. They show that each invariant can fail.
 
 use ledger::catalogue::LicenseStatus;
-use ledger::document::{LicenseAction, LicenseChange};
+use ledger::sale::{StateLicense, Statement};
 use usher_billing::bill::Payment;
 use usher_billing::reconcile::{Run, Step};
 use usher_billing::record::Record;
@@ -69,11 +69,8 @@ impl Fault {
                     .license_of(&run.subscription.id)
                     .and_then(|id| ledger.license(id));
                 if let Some(license) = license.filter(|it| matches!(it.status, LicenseStatus::Suspended { .. })) {
-                    transaction.license(LicenseChange::Act {
-                        license: license.id,
-                        if_version: license.version,
-                        action: LicenseAction::Reinstate,
-                    });
+                    let lift = vec![Statement::Reinstate { all: true }];
+                    transaction.license(StateLicense::new(license.id, None, lift).into());
                 }
                 Step::Commit(transaction)
             }

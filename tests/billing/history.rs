@@ -54,7 +54,7 @@ impl History {
         let mut history = Self {
             watch: Watch::new(policy),
             chance,
-            vendor: Vendor::new(),
+            vendor: Vendor::for_seed(seed),
             stripe: Vec::new(),
             events: Vec::new(),
             nodes: Vec::new(),
@@ -62,6 +62,8 @@ impl History {
             fault,
         };
         history.buy();
+        history.act_for_a_while();
+        history.vendor.upgrade(seed.is_multiple_of(2));
         history.act_for_a_while();
         // An entry has the time of its decision, so drop the nodes that have decided but not committed.
         history.nodes.retain(|node| node.decided.is_none());
@@ -78,7 +80,7 @@ impl History {
     }
 
     fn act_for_a_while(&mut self) {
-        for _ in 0..10 + self.chance.below(80) {
+        for _ in 0..10 + self.chance.below(50) {
             self.act();
         }
     }

@@ -13,14 +13,17 @@ use ledger::outcome::{Outcome, Rejection};
 use ledger::seat::Acquire;
 use ledger::time::{At, Span};
 use ledger::version::ClusterVersion;
-use usher_billing::days;
 use usher_billing::offer::Mapping;
 use usher_billing::record::Record;
+use usher_billing::{days, released};
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 
 pub(crate) const CLUSTER: ClusterId = ClusterId::from_bytes([5; ClusterId::BYTES]);
 pub(crate) const CUSTOMER: CustomerId = CustomerId::from_bytes([1; 16]);
+
+/// The name of the sale of another shop.
+pub(crate) const SHOPS_SALE: &str = "shop/1";
 
 /// Each plan's price and id.
 pub(crate) const PLANS: [(&str, PlanId); 2] = [
@@ -50,6 +53,21 @@ pub(crate) struct Vendor {
 
 impl Vendor {
     pub(crate) fn new() -> Self {
+        Self::at(ClusterVersion::NEWEST)
+    }
+
+    /// Every third history begins with the writers of the last release.
+    pub(crate) fn for_seed(seed: u64) -> Self {
+        Self::at(
+            [
+                ClusterVersion::NEWEST,
+                ClusterVersion::NEWEST,
+                ClusterVersion::OLDEST_SERVED,
+            ][(seed % 3) as usize],
+        )
+    }
+
+    fn at(version: ClusterVersion) -> Self {
         let mut vendor = Self {
             ledger: Ledger::new(),
             lookup: LookupKey::from_bytes([7; 32]),
@@ -67,9 +85,7 @@ impl Vendor {
                     spki: SecretHash::from_bytes([6; 32]),
                 },
             },
-            Command::RaiseClusterVersion {
-                version: ClusterVersion::NEWEST,
-            },
+            Command::RaiseClusterVersion { version },
             Command::CreateCustomer(CreateCustomer {
                 id: CUSTOMER,
                 name: "Acme".into(),
@@ -122,6 +138,23 @@ impl Vendor {
 
     pub(crate) fn commit(&mut self, transaction: Transaction) -> Result<(), Rejection> {
         self.apply(transaction.command())
+    }
+
+    /// Finishes the upgrade, and adopts the licenses as the worker does, or leaves that to their writers.
+    pub(crate) fn upgrade(&mut self, adopts: bool) {
+        let read = |ledger: &Ledger| Vec::from_iter(ledger.licenses(None).map(|it| (it.clone(), ledger.dates(it.id))));
+        let (before, version) = (read(&self.ledger), ClusterVersion::NEWEST);
+        _ = self.apply(Command::RaiseClusterVersion { version });
+        for (license, _) in before.iter().filter(|_| adopts) {
+            let next = |it: &Self| {
+                released::transaction(&it.ledger, license.id)
+                    .or_else(|| released::of_shop(&it.ledger, &it.lookup, SHOPS_SALE))
+            };
+            while let Some(adoption) = next(self) {
+                self.commit(adoption).unwrap();
+            }
+        }
+        assert_eq!(read(&self.ledger), before, "the upgrade has changed a license");
     }
 
     pub(crate) fn wait(&mut self, span: Span) {

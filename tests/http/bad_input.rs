@@ -379,8 +379,9 @@ fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
         "SaleStatement" => json!({
             "as_of": "2020-01-01T00:00:00Z", "ended": false, "email": "a@b.example", "plan": "pro", "name": "New",
             "seats": 1, "expires_at": "2999-01-01", "updates_until": "2999-01-01", "license_key": "an imported key",
-            "periods_from": "2020-01-01",
+            "periods_from": "2020-01-01", "paid_for": "years", "paid_until": "2998-01-01", "renews": true,
         }),
+        "TopUpStatement" => json!({"reference": "order-1", "meter": "pages", "amount": 1, "ended": false}),
         "PurchaseClaim" => json!({"secret": "inv_0", "account": sold.customer, "purchases": [sold.customer]}),
         "NewPurchase" => json!({
             "customer_id": sold.customer, "license_id": sold.license, "plan_id": sold.plan, "price": "price_1",

@@ -90,3 +90,13 @@ def test_billing_cycle_that_is_paid_with_credit_for_unused_time_begins_no_period
     stripe.advance(60)
     sale.at_stripe("POST", "/resume")
     assert pages(sale) == before
+
+
+def test_meter_that_is_added_later_counts_from_the_purchase(vendor: Vendor) -> None:
+    buyer, usher, stripe = vendor.admin(), vendor.usher, vendor.stripe
+    trial = {"plan": "coditect:pro", "customer": buyer.must("GET", "/me")["customer"]}
+    license = usher.must("POST", "/licenses", trial | {"starts_at": "2026-01-10", "expires_at": "2026-01-20"})["id"]
+    stripe.advance(-3 * DAY)
+    sale = vendor.buy(buyer, license_id=license)
+    usher.must("PATCH", "/plans/coditect:pro", {"meters": {"pages": {"allowance": 500}}})
+    assert pages(sale) == (0, sale.period_end())

@@ -129,8 +129,7 @@ def test_license_follows_the_newest_state_of_its_subscription(paddle: Paddle, us
     def send(minute: int, status: str, days: int = 0, quantity: int = 1, kind: str = "updated") -> Json:
         start = paddle.start + timedelta(minutes=5 * (minute >= 5))
         period = {"starts_at": start.isoformat(), "ends_at": (start + timedelta(days)).isoformat()}
-        data: Json = {"id": "sub_1", "status": status, "customer_id": "ctm_1"}
-        data["first_billed_at"] = None if status == "trialing" else paddle.start.isoformat()
+        data: Json = {"id": "sub_1", "status": status, "customer_id": "ctm_1", "billing_cycle": CYCLE}
         data["current_billing_period"] = period if days else None
         data["items"] = [item | {"quantity": quantity, "status": "active"}]
         assert paddle.send(f"subscription.{kind}", minute, data).status == 200

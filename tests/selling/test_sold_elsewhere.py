@@ -469,6 +469,29 @@ def test_sale_with_a_new_plan_and_period_closes_the_period_with_the_old_plan(ush
     assert (closed["plan"], closed["used"]) == ("try", 30)
 
 
+def test_top_up_of_a_shop_is_added_once_and_its_refund_is_final(usher: OneNode) -> None:
+    def state(reference: str, sale: str = "1", **more: object) -> object:
+        top_up = {"reference": reference, "meter": "pages", "amount": 70} | more
+        answer = usher.call("POST", f"/sales/shop/{sale}/top-ups", top_up)
+        return answer.body.get("left", answer.status)
+
+    add_plan(usher, "scan", meters={"pages": {"allowance": 50}})
+    license = usher.must("PUT", "/sales/shop/1", sale(1, plan="scan"))["license_id"]
+    assert [state("a"), state("a"), state("a", amount=9), state("b", meter="ink"), state("b", "2")] == [70, 70, 400, 400, 404]
+    assert [state("overtaken", ended=True), state("overtaken")] == [0, 0]
+    assert usher.must("GET", f"/licenses/{license}/meters")["items"][0]["left"] == 120
+    assert [state("a", ended=True), state("a")] == [0, 0]
+
+
+def test_plans_later_days_of_updates_do_not_change_a_sale_that_is_stated_again(usher: OneNode) -> None:
+    add_plan(usher, "home", updates_days=30)
+    path = "/licenses/" + usher.must("PUT", "/sales/shop/1", sale(2, plan="home"))["license_id"]
+    before = usher.must("GET", path)["updates_until"]
+    usher.must("PATCH", "/plans/coditect:home", {"updates_days": 10})
+    usher.must("PUT", "/sales/shop/1", sale(1, plan="home", seats=5))
+    assert usher.must("GET", path)["updates_until"] == before
+
+
 def test_renewal_of_a_license_that_was_bought_again_here_is_refused(usher: OneNode, vendor: Vendor) -> None:
     sold = usher.must("PUT", "/sales/shop/1", sale(4))
     usher.must("PUT", "/sales/shop/1", sale(3, ended=True))
@@ -486,6 +509,11 @@ def test_refused_sale_names_the_field_and_changes_nothing(usher: OneNode) -> Non
         "plan": sale(1, plan="unknown"),
         "seats": sale(1, seats=0),
         "license_key": sale(1, license_key=usher.facts["license_key"]),
+        "paid_until": sale(1, expires_at="2090-01-01", paid_until="2090-01-02"),
+        "expires_at": sale(1, paid_until="2090-01-02"),
+        "renews": sale(1, renews=True),
+        "periods_from": sale(1, paid_for="months"),
+        "paid_for": sale(1, paid_for="years", periods_from="2026-01-01", expires_at="2026-02-01"),
     }.items():
         answer = usher.call("PUT", "/sales/paddle/1", statement)
         assert (answer.status, field in answer.body["detail"]) == (400, True), answer

@@ -81,6 +81,16 @@ impl Bill {
         share(self.amount, ms(at.max(self.period_start)), ms(self.period_start))
     }
 
+    /// The last moment of this invoice's period, if the buyer has given up its rest and paid for the same again, as
+    /// after a pause without a credit. `later` are the invoices after this one.
+    pub(crate) fn forfeited_at(&self, later: &[Self]) -> Option<At> {
+        let changes = later.iter().take_while(|it| it.period_end == self.period_end).count();
+        let (last, next) = (later[..changes].last().unwrap_or(self), later.get(changes)?);
+        let is_paid_again = next.funding == Funding::Money && !next.has_other_item(last);
+        (is_paid_again && next.period_start < self.period_end)
+            .then(|| At::from_ms(next.period_start.ms().saturating_sub(1)))
+    }
+
     fn can_give_credit_for(&self, earlier: &Self) -> bool {
         self.price != earlier.price || self.seats < earlier.seats
     }
@@ -120,25 +130,6 @@ pub(crate) fn firsts(bills: &[Bill]) -> impl Iterator<Item = (&Bill, &[Bill])> {
 
 pub(crate) fn begins_period(bills: &[Bill], at: usize) -> bool {
     at == 0 || bills[at - 1].period_end != bills[at].period_end
-}
-
-/// The invoice that last began a new billing cycle, after a trial or a pause, and is paid or was sent on credit.
-///
-/// A cycle that replaces the rest of a paid period does not count if the credit for that rest pays for it, or after a
-/// change of the billing interval, which a buyer could repeat at no cost.
-pub(crate) fn bought_again(bills: &[Bill]) -> Option<&Bill> {
-    let is_bought = |bill: &Bill| {
-        let is_on_credit = bill.payment == Payment::Open && bill.due.is_some();
-        bill.amount > 0 && (bill.payment >= Payment::Paid || is_on_credit)
-    };
-    let begins_cycle = |last: &Bill, next: &Bill| {
-        let is_cut_short =
-            next.period_start < last.period_end && !next.has_other_item(last) && next.funding != Funding::Credit;
-        last.period_end != next.period_end && (last.amount == 0 || last.period_end < next.period_start || is_cut_short)
-    };
-    let mut pairs = bills.iter().zip(bills.iter().skip(1));
-    let (_, first) = pairs.rfind(|(last, next)| is_bought(next) && begins_cycle(last, next))?;
-    Some(first)
 }
 
 /// Returns `amount * part / whole`, or 0 if `whole` is 0.

@@ -5,6 +5,7 @@ use ledger::Ledger;
 use ledger::catalogue::{CreateLicense, Plan};
 use ledger::document::Collection;
 use ledger::id::{CustomerId, DocumentId, LicenseId};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_licenses::licenses::dates::updates_of_plan;
 use usher_node::documents::{self, Document, Transaction};
@@ -72,8 +73,10 @@ pub(crate) fn grant(
         ..key::new_license(lookup, ledger, license, offer.plan, customer)
     };
     let updates_until = updates_of_plan(ledger, offer.plan, ledger.at());
-    // A purchase that continues the license replaces this date.
-    let sale = Sale { updates_until, ..sale };
+    let sale = Sale {
+        updates_until: updates_until.filter(|_| !ledger.supports(Feature::Sales)),
+        ..sale
+    };
     transaction
         .put(Sale::id(license), None, &sale)
         .license(terms::create(new, updates_until));

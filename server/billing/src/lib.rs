@@ -6,12 +6,13 @@
 //! Reading order:
 //!
 //! - [`statement`] reduces Stripe's invoices to [`bill`]s, [`wanted`] maps those to the terms of a license, and
-//!   [`reconcile`] turns the difference into transactions. All of these are pure.
+//!   [`reconcile`] states them to the ledger, in the form that `sold` gives them. All of these are pure.
 //! - `sync` runs these steps against Stripe and the cluster. `worker` calls `sync` for each job in the `queue`, which
 //!   `intake` and [`compare`] fill.
 //! - [`offer`], [`record`] and [`settings`] define what is stored.
 //! - [`statistics`] are calculated from the [`history`].
 //! - [`elsewhere`] has the keys that resellers and other shops sell.
+//! - [`released`] adopts the sales of earlier releases, and `version_5` writes as 0.5.0 did until an upgrade is finished.
 //! - [`self_test`] checks usher's assumptions about Stripe in a sandbox.
 //!
 //! Any node may apply a difference, on the condition that the subscription's record is unchanged since before the
@@ -42,9 +43,11 @@ mod received;
 pub mod reconcile;
 pub mod record;
 pub mod refusal;
+pub mod released;
 pub mod sample;
 pub mod self_test;
 pub mod settings;
+mod sold;
 pub mod statement;
 pub mod statistics;
 pub mod stripe;

@@ -1,16 +1,19 @@
-//! Turns the difference between a subscription and its license into transactions, without I/O.
+//! Turns a subscription into the transactions that state it to its license, without I/O.
 //!
 //! Any node may reconcile at any time, and may crash after any step. Every run writes the subscription's record, on the
 //! condition that no other run has written it since before this run's fetch. Older data therefore never replaces newer.
 
 use ledger::Ledger;
 use ledger::id::{LicenseId, PlanId, Seq};
+use ledger::sale;
+use ledger::time::At;
+use ledger::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail;
 use usher_people::sign_up::unopened::{guard_new_license, present_customer};
 
-use crate::bill::{Bill, Payment, bought_again};
+use crate::bill::{Bill, Payment};
 use crate::history::Fact;
 use crate::offer::{is_whole_plan, plan_of};
 use crate::one_time;
@@ -19,9 +22,10 @@ use crate::record::{LicenseSource, Record, Sale, Standing};
 use crate::settings::Policy;
 use crate::statement::Statement;
 use crate::stripe::objects::{CLUSTER, CUSTOMER, LICENSE, REPLACES, Subscription, TERM_END, Time, is_final};
-use crate::terms::{PLAN_SEATS, PaidTerms, can_continue, can_move, is_sellable, next_change, same_product};
+use crate::terms::{PLAN_SEATS, PaidTerms, can_continue, can_move, is_sellable, same_product};
+use crate::version_5::terms::Starts;
 use crate::wanted::{Arrears, State, wanted};
-use crate::{key, notices};
+use crate::{key, notices, released, sold, version_5};
 
 const OTHER_KIND_OF_SEAT: &str = "Its plan has another kind of seat than its license, so the license keeps its plan. \
                                   Move the license to the new plan, or change the subscription back.";
@@ -70,6 +74,10 @@ impl Run {
         if has_written && before.run != self.id {
             return Step::Overtaken;
         }
+        let license = before.license.or(self.subscription.named(LICENSE));
+        if let Some(adoption) = license.and_then(|license| released::transaction(ledger, license)) {
+            return Step::Commit(Box::new(adoption));
+        }
         let mut transaction = Transaction::default();
         let mut record = self.observe(ledger, &before);
         match self.terms(ledger, &mut record) {
@@ -100,6 +108,11 @@ impl Run {
         (record.license.is_some() || self.was_sold_by(ledger)) && record.charges_for_nothing()
     }
 
+    /// The end of the term that the subscription renews early.
+    fn term_end(&self) -> Option<At> {
+        self.subscription.named(TERM_END).map(|seconds| Time(seconds).at())
+    }
+
     fn was_sold_by(&self, ledger: &Ledger) -> bool {
         let cluster = self.subscription.named(CLUSTER);
         cluster.is_some() && cluster == ledger.cluster_id()
@@ -117,7 +130,8 @@ impl Run {
         let Some((mut sale, read)) = self.sale(ledger, lookup, record, terms) else {
             return;
         };
-        if record.license.replace(sale.license).is_none() {
+        let is_new = record.license.replace(sale.license).is_none();
+        if is_new {
             let trial_ends_at = record.period_end.filter(|_| record.standing.state == State::Trial);
             let mail = notices::key_mail(ledger, lookup, &sale, (terms.plan, terms.customer), trial_ends_at);
             mail::queue(ledger, transaction, mail);
@@ -125,19 +139,36 @@ impl Run {
         if record.first_payment_at.is_some() && self.subscription.named(LICENSE) != record.license {
             record.concern = Some(OTHER_LICENSE.to_owned());
         }
-        if let Some(license) = ledger.license(sale.license)
-            && sale.plan != Some(terms.plan)
+        let license = ledger.license(sale.license);
+        let present = license.map(|license| ledger.statements(license));
+        let is_stated = ledger.supports(Feature::Sales);
+        let sold_plan = (sale.plan).or(present.as_ref().filter(|_| is_stated && !is_new).map(|it| it.sale.plan));
+        if let Some(license) = license
+            && sold_plan != Some(terms.plan)
             && !can_move(ledger, license.plan, terms.plan)
         {
-            terms.plan = sale.plan.unwrap_or(license.plan);
+            terms.plan = sold_plan.unwrap_or(license.plan);
             record.concern = Some(OTHER_KIND_OF_SEAT.to_owned());
         }
-        let unchanged = sale.clone();
-        if let Some(change) = next_change(ledger, lookup, &mut sale, terms) {
+        let (unchanged, term_end) = (sale.clone(), self.term_end());
+        let bills = self.statement.as_ref().map_or_default(|it| &it.bills[..]);
+        let change = if is_stated {
+            sale.forget_copies();
+            let last = present.as_ref().and_then(|it| it.periods.last);
+            let payments = sold::payments(&self.subscription, record, bills, term_end, last);
+            let base = sold::of_subscription(record, terms.plan, terms.seats, terms.end);
+            let statements = payments.into_iter().map(sale::Statement::Payment);
+            let statements = statements.chain([sold::of_sale(present.as_ref(), base, is_new)]);
+            sold::next_change(ledger, lookup, sale.license, terms, statements.collect())
+        } else {
+            let starts = Starts::of_subscription(record, bills, term_end, ledger.at());
+            version_5::terms::next_change(ledger, lookup, &mut sale, terms, starts)
+        };
+        if let Some(change) = change {
             transaction.license(change);
             guard_new_license(ledger, transaction, terms.customer);
         }
-        if sale != unchanged {
+        if is_new || sale != unchanged {
             transaction.put(Sale::id(sale.license), read, &sale);
         }
     }
@@ -226,7 +257,7 @@ impl Run {
             ..self.policy
         };
         let wanted = wanted(&self.subscription, item, statement, record.waived_until, policy);
-        let term_end = self.subscription.named(TERM_END).map(|seconds| Time(seconds).at());
+        let term_end = self.term_end();
         let wanted = wanted.ok_or(State::Unsupported)?.with_term(term_end, ledger.at());
         let arrears = Arrears::of(&self.subscription, bills, policy, ledger.at());
         // If an early renewal ends and no payment is kept, its term remains as it was bought.
@@ -263,12 +294,6 @@ impl Run {
             end: wanted.usable_until.unwrap_or_default(),
             updates_until: None,
             block: wanted.block,
-            bought_at: term_end.map_or(Some(record.created), |end| {
-                (record.has_paid || (end <= ledger.at() && !record.is_final())).then_some(end)
-            }),
-            is_early: term_end.is_some(),
-            continues_at: term_end.filter(|_| !record.is_final()),
-            bought_again: bought_again(bills).map(|bill| (bill.period_start, bill.period_end)),
         })
     }
 

@@ -5,6 +5,7 @@ use std::ops::Range;
 use ledger::Ledger;
 use ledger::document::Collection;
 use ledger::id::{CustomerId, DocumentId, LicenseId, PlanId};
+use ledger::sale::Sold;
 use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use usher_node::documents::{self, Document, Stored, id_of};
@@ -268,8 +269,9 @@ pub(crate) enum LicenseSource {
     OneTime,
 }
 
-/// The values that billing last set on a license. Billing sets a value again only when it changes at Stripe, so a
-/// manual edit lasts until then.
+/// The subscription or the one-time payments that a license follows.
+///
+/// Up to cluster version 5, it also has copies of the values that billing last set on the license.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Sale {
     pub(crate) license: LicenseId,
@@ -304,11 +306,11 @@ pub(crate) struct Sale {
     pub(crate) base: Option<Base>,
 }
 
-/// What a license had before the first payment for it. No refund takes that away.
+/// What a license had before the first payment for it. Its plan, seats and updates are copies, as in [`Sale`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Base {
-    pub(crate) plan: PlanId,
-    pub(crate) seats: u32,
+    pub(crate) plan: Option<PlanId>,
+    pub(crate) seats: Option<u32>,
     /// How many times a renewal's price is charged for these seats.
     pub(crate) packs: u32,
     /// The end of updates; `None` if the license had all updates.
@@ -357,6 +359,46 @@ impl Sale {
             updates_until: self.updates_until,
             ..Self::new(self.license, self.origin)
         }
+    }
+
+    /// Whether the license was sold before cluster version 6, and is not adopted yet.
+    pub(crate) const fn has_copies(&self) -> bool {
+        self.plan.is_some()
+    }
+
+    pub(crate) fn forget_copies(&mut self) {
+        (self.plan, self.seats, self.end, self.block) = (None, None, None, None);
+        (self.updates_until, self.updates_given) = (None, None);
+        if let Some(base) = &mut self.base {
+            (base.plan, base.seats, base.updates_until) = (None, None, None);
+        }
+    }
+
+    /// The base sale of a license that was not bought through usher, once a payment has added to it.
+    pub(crate) fn base_sold(&self, ledger: &Ledger) -> Option<Sold> {
+        let base = self.base?;
+        let (plan, seats, updates_until) = if let Some(plan) = base.plan {
+            (plan, base.seats, base.updates_until.unwrap_or(At::MAX))
+        } else {
+            let sale = ledger.statements(ledger.license(self.license)?).sale;
+            (sale.plan, sale.seats, sale.updates_until)
+        };
+        Some(Sold {
+            plan,
+            seats: seats.or_else(|| Some(ledger.plan(plan)?.terms.seats)),
+            updates_until,
+        })
+    }
+
+    /// The seats and the end of updates of a license [with one-time payments](Self::is_owned), without what staff gave.
+    pub(crate) fn paid(&self, ledger: &Ledger) -> Option<(u32, Option<At>)> {
+        let license = ledger.license(self.license).filter(|_| self.is_owned())?;
+        if self.has_copies() {
+            return Some((self.seats?, self.updates_until));
+        }
+        let sold = ledger.statements(license).sold();
+        let seats = sold.seats.or_else(|| Some(ledger.plan(sold.plan)?.terms.seats))?;
+        Some((seats, sold.updates_until.unless_never()))
     }
 
     pub(crate) const fn id(license: LicenseId) -> DocumentId {

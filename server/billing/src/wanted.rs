@@ -3,6 +3,7 @@
 //!
 //! The end follows the paid invoices, not the subscription's period: Stripe begins a period before it is paid.
 
+use ledger::sale::Cause;
 use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -89,14 +90,18 @@ pub enum Block {
 }
 
 impl Block {
-    /// The reason text in the license's status. Billing recognises its own suspensions by this text, so it must never
-    /// change.
-    pub const fn reason(self) -> &'static str {
+    /// The cause of the suspension; `None` for the revocation.
+    pub(crate) const fn cause(self) -> Option<Cause> {
         match self {
-            Self::Paused => "billing: the subscription is paused",
-            Self::Disputed => "billing: a payment is disputed",
-            Self::Refunded => "billing: the payment was returned",
+            Self::Paused => Some(Cause::Paused),
+            Self::Disputed => Some(Cause::Disputed),
+            Self::Refunded => None,
         }
+    }
+
+    /// The reason in the license's status.
+    pub fn reason(self) -> &'static str {
+        self.cause().map_or("billing: the payment was returned", Cause::reason)
     }
 }
 

@@ -94,6 +94,7 @@ impl Background {
             self.start("public-certificates", &(worker.clone(), public), acme::worker::run);
         }
         let billing = subjects.billing.billing();
+        self.start("sold-licenses", billing, usher_billing::released::run);
         if billing.stripe_url.is_some() {
             let billing = (billing.clone(), Arc::clone(metrics));
             self.start("billing", &billing, usher_billing::worker::run);

@@ -61,7 +61,7 @@ impl History {
         let mut history = Self {
             watch: Watch::new(policy),
             chance,
-            vendor: Vendor::new(),
+            vendor: Vendor::for_seed(seed),
             stripe: Vec::new(),
             nodes: Vec::new(),
             licenses: BTreeMap::new(),
@@ -70,7 +70,10 @@ impl History {
             fault,
         };
         history.buy();
-        for _ in 0..40 + history.chance.below(160) {
+        for nth in 0..40 + history.chance.below(160) as u64 {
+            if nth == seed % 40 * 3 {
+                history.vendor.upgrade(seed.is_multiple_of(2));
+            }
             history.act();
         }
         history.compare();

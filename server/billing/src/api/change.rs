@@ -3,6 +3,7 @@
 use axum::extract::State;
 use ledger::Ledger;
 use ledger::id;
+use ledger::sale::{Sale, Statement, Statements};
 use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
@@ -24,6 +25,7 @@ use super::used_allowance::{self, AllowanceChange};
 use crate::offer::{Offer, OfferKind, plan_of};
 use crate::price::Price;
 use crate::record::Record;
+use crate::sold;
 use crate::stripe::client::{Form, Stripe};
 use crate::stripe::objects::Invoice;
 use crate::terms::can_move;
@@ -39,6 +41,8 @@ struct Target {
     plan: id::PlanId,
     price: Price,
     seats: u32,
+    /// The plan and the own seats that the license gets. They differ from those above if staff have given others.
+    given: (id::PlanId, Option<u32>),
     /// If the change costs more and raises an allowance: the start of that allowance's period.
     raised_from: Option<At>,
 }
@@ -111,22 +115,31 @@ impl Target {
             ));
         }
         let is_same = seats == record.standing.seats && record.plan == Some(plan);
-        let (license, own_seats) = (
+        let (license, sold_seats) = (
             record.license.filter(|_| !is_same),
             (!price.whole_plan).then_some(seats),
         );
+        let changed = |present: &Statements| {
+            let (seats, sale) = (sold_seats, present.sale);
+            vec![Statement::Sale(Sale { plan, seats, ..sale })]
+        };
+        let given = record
+            .license
+            .and_then(|license| sold::preview(ledger, license, changed));
+        let given @ (given_plan, own_seats) = given.unwrap_or((plan, sold_seats));
         if let Some(license) = license.filter(|_| caller.customer().is_some()) {
-            used_allowance::check(ledger, license, plan, own_seats)?;
+            used_allowance::check(ledger, license, given_plan, own_seats)?;
         }
         // With another interval, an earlier date would also credit time that has passed.
         let costs_more = (record.price.as_ref())
             .is_some_and(|old| old.period() == price.period() && old.times(record.standing.seats) < price.times(seats));
         let raised_from = (license.filter(|_| costs_more))
-            .and_then(|license| used_allowance::raised_from(ledger, license, plan, own_seats));
+            .and_then(|license| used_allowance::raised_from(ledger, license, given_plan, own_seats));
         Ok(Self {
             plan,
             price,
             seats,
+            given,
             raised_from,
         })
     }
@@ -265,10 +278,10 @@ pub(crate) async fn preview_subscription_change(
         description: line.description.unwrap_or_default(),
         amount: line.amount,
     });
-    let own_seats = (!target.price.whole_plan).then_some(target.seats);
+    let (plan, own_seats) = target.given;
     let (losses, meters) = api.cluster().ledger(|ledger| {
-        let losses = ChangeLosses::of(ledger, license, target.plan, own_seats);
-        (losses, used_allowance::changes(ledger, license, target.plan, own_seats))
+        let losses = ChangeLosses::of(ledger, license, plan, own_seats);
+        (losses, used_allowance::changes(ledger, license, plan, own_seats))
     });
     Ok(Resource::plain(ChangePreview {
         losses: losses.unwrap_or_default(),

@@ -3,6 +3,7 @@
 use ledger::Ledger;
 use ledger::catalogue::{License, LicenseStatus};
 use ledger::id;
+use ledger::sale::Statement;
 use ledger::time::At;
 use serde::Serialize;
 use usher_api::counting::LicenseKind;
@@ -24,6 +25,7 @@ use crate::one_time::payment::Payment;
 use crate::one_time::upgrades::Chain;
 use crate::price::Price;
 use crate::record::{LicenseSource, Sale};
+use crate::sold;
 use crate::terms::{LICENSE_SEATS_MAX, can_move, is_sellable, seats_of};
 
 /// The maximum number of additional payments for one license. Each reconciliation reads all payments of the license.
@@ -88,6 +90,8 @@ pub(super) struct Extensible<'a> {
     ledger: &'a Ledger,
     license: &'a License,
     sale: Sale,
+    /// The seats and the end of updates without what staff gave, if a one-time payment has bought anything.
+    paid: Option<(u32, Option<At>)>,
     offer: Offer,
 }
 
@@ -110,6 +114,7 @@ impl<'a> Extensible<'a> {
         (works && is_owned && sale.additions.len() < ADDITIONS_MAX).then(|| Self {
             ledger,
             license,
+            paid: sale.paid(ledger),
             sale,
             offer: Offer::for_owners(ledger, license.plan),
         })
@@ -139,7 +144,7 @@ impl<'a> Extensible<'a> {
     fn packs(&self) -> u32 {
         // Unlimited seats are one pack, whatever the license had before.
         let given = seats_of(self.ledger, self.license).min(self.offer.pack(self.ledger));
-        if self.sale.seats.unwrap_or_default().max(given) >= LICENSE_SEATS_MAX {
+        if self.paid.unwrap_or_default().0.max(given) >= LICENSE_SEATS_MAX {
             return 1;
         }
         let ids = self.sale.purchase.iter().chain(&self.sale.additions);
@@ -175,11 +180,7 @@ impl<'a> Extensible<'a> {
             self.offer.renewal_days()?,
             self.ledger.dates(self.license.id).updates_until?,
         );
-        let paid = if self.sale.is_owned() {
-            self.sale.updates_until?
-        } else {
-            set
-        };
+        let paid = self.paid.map_or(Some(set), |(_, until)| until)?;
         let (until, now) = (set.max(paid), self.ledger.at());
         // A license that ends before its updates gains nothing from more.
         if self.license.expires_at.is_some_and(|end| end <= until) {
@@ -200,10 +201,14 @@ impl<'a> Extensible<'a> {
             return None;
         }
         let pack = offer.pack(ledger);
-        let (quantity, seats, total) = if pack >= LICENSE_SEATS_MAX {
-            (1, LICENSE_SEATS_MAX, pack)
+        let present = (
+            seats_of(ledger, self.license),
+            ledger.dates(self.license.id).updates_until,
+        );
+        let (owned, updates_until) = self.paid.unwrap_or(present);
+        let (quantity, seats) = if pack >= LICENSE_SEATS_MAX {
+            (1, LICENSE_SEATS_MAX)
         } else {
-            let owned = self.sale.seats.unwrap_or_else(|| seats_of(ledger, self.license));
             let quantity = self.packs();
             let total = quantity.saturating_mul(pack);
             // One pack can always be bought, even if it exceeds the offer's maximum. The same rule applies to a new
@@ -211,13 +216,16 @@ impl<'a> Extensible<'a> {
             if total > offer.seats_max.max(pack).max(owned) {
                 return None;
             }
-            (quantity, total.saturating_sub(owned), total.max(owned))
+            (quantity, total.saturating_sub(owned))
         };
-        let updates_until = if self.sale.is_owned() {
-            self.sale.updates_until
-        } else {
-            ledger.dates(self.license.id).updates_until
-        };
+        let (plan, own_seats) = sold::preview(ledger, self.license.id, |present| {
+            let mut purchases = present.purchases.as_deref().copied().unwrap_or_default();
+            (purchases.plan, purchases.seats) = (Some(offer.plan), (purchases.seats + seats).min(LICENSE_SEATS_MAX));
+            vec![
+                Statement::Purchases(purchases),
+                Statement::UpgradedFrom(self.license.plan),
+            ]
+        })?;
         Some(PlanUpgrade {
             plan_id: Id(offer.plan),
             plan_name: ledger.plan(offer.plan)?.name.to_string(),
@@ -225,7 +233,7 @@ impl<'a> Extensible<'a> {
             quantity,
             seats,
             all_updates: updates_until.is_some() && offer.clone().with_plan(ledger).updates_days.is_none(),
-            meters: used_allowance::changes(ledger, self.license.id, offer.plan, Some(total)),
+            meters: used_allowance::changes(ledger, self.license.id, plan, own_seats),
         })
     }
 

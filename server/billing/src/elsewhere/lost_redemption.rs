@@ -2,14 +2,13 @@
 //! a purchase that names a redeemable license proves both.
 
 use ledger::Ledger;
-use ledger::catalogue::{FirstUse, LicenseSetting, PutLicense};
+use ledger::catalogue::{FirstUse, LicenseSetting, PutLicense, UpdateLicense};
 use ledger::command::{Command, Proposal};
 use ledger::id::{CustomerId, LicenseId};
 use ledger::write::Write;
 use usher_node::documents::CommitError;
 use usher_people::sign_up::unopened::present_customer;
 
-use super::sale::unchanged;
 use crate::stripe::objects::{LICENSE, Metadata, named};
 use crate::sync::Billing;
 
@@ -29,7 +28,7 @@ fn next(ledger: &Ledger, id: LicenseId, buyer: CustomerId) -> Option<Command> {
         dates.updates_until = Some(ledger.at().after(length));
         let started = LicenseSetting::FirstUse(Some(FirstUse::Waiting { updates: None }));
         let put = PutLicense {
-            license: Write::Update(unchanged(license)),
+            license: Write::Update(UpdateLicense::unchanged(id, Some(license.version))),
             settings: vec![LicenseSetting::Dates(dates), started],
         };
         return Some(put.into());

@@ -6,6 +6,7 @@ mod batch_api;
 pub(crate) mod lost_redemption;
 pub mod sale;
 mod sale_api;
+mod top_up_api;
 
 use usher_api::auth::access::Vendor::{Auditor, Operator};
 use usher_api::auth::access::staff;
@@ -23,4 +24,5 @@ pub fn routes() -> Routes<BillingApi> {
         .protected(routes!(batch_api::suspend_batch), staff(Operator))
         .protected(routes!(batch_api::reinstate_batch), staff(Operator))
         .protected(routes!(sale_api::state_sale), staff(Operator).shops())
+        .protected(routes!(top_up_api::state_top_up), staff(Operator).shops())
 }

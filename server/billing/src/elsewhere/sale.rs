@@ -1,27 +1,26 @@
 //! Turns another shop's statement about a sale into commands, without I/O.
 //!
 //! Statements repeat, arrive in any order, and can be interrupted after any command. A record therefore holds the time
-//! of the newest one, and the stated values that the license has got so far. Only a difference from those values
-//! changes the license, so that changes by people and purchases in the portal stay.
+//! of the newest one. The ledger keeps what people and purchases in the portal have added to the sale.
 
+use std::ops::Not;
 use std::sync::Arc;
 
 use ledger::Ledger;
-use ledger::catalogue::{
-    CreateCustomer, CreateLicense, Dates, License, LicenseSetting, LicenseStatus, PutLicense, UpdateCustomer,
-    UpdateLicense,
-};
+use ledger::catalogue::{CreateCustomer, CreateLicense, License, LicenseStatus, UpdateCustomer, UpdateLicense};
 use ledger::command::Command;
-use ledger::document::{Collection, LicenseAction, LicenseChange};
+use ledger::document::Collection;
 use ledger::id::{CustomerId, DocumentId, LicenseId, PlanId, SecretHash};
 use ledger::outcome::Rejection;
+use ledger::sale::{self, PaidFor, Seller, StateLicense, Statements};
 use ledger::time::{At, Span};
+use ledger::version::Feature;
 use ledger::write::Write;
 use pasted::LicenseKey;
 use serde::{Deserialize, Serialize};
 use usher_licenses::catalogue::customers::name_from_address;
 use usher_licenses::licenses::dates::calendar_days;
-use usher_node::documents::{self, Document, Transaction, id_of};
+use usher_node::documents::{self, Document, Stored, Transaction, id_of};
 use usher_node::encrypted::Encrypted;
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::{self, Mail, Notice};
@@ -33,9 +32,8 @@ use crate::one_time::order::whole_packs;
 use crate::one_time::owned::{self, Origin};
 use crate::one_time::payment::Payment;
 use crate::record::Sale;
-use crate::settings::Settings;
-use crate::terms::{ENDLESS, LICENSE_SEATS_MAX, can_move, dates_with, is_sellable, seats_of};
-use crate::{days, key};
+use crate::terms::{ENDLESS, LICENSE_SEATS_MAX, can_move, is_sellable};
+use crate::{days, key, released, sold};
 
 /// What a shop says about a sale at one time.
 pub struct Statement {
@@ -53,15 +51,30 @@ pub struct Sold {
     /// The shop's own key.
     pub key: Option<LicenseKey>,
     pub terms: StatedTerms,
-    /// When the periods of meters begin.
-    pub periods_from: Option<At>,
+    /// The last payment.
+    pub payment: Option<sale::Payment>,
+    /// The end of the paid time, if a grace follows it.
+    pub paid_until: Option<At>,
+    /// Whether a subscription will pay for more.
+    pub renews: bool,
+}
+
+/// The payment of a shop that says only from when its periods count. It begins a month whenever that time is a later
+/// one, so it claims no time that a further payment could overlap.
+pub(crate) const fn payment_from(from: At) -> sale::Payment {
+    sale::Payment {
+        paid_for: PaidFor::Months,
+        from,
+        until: from,
+    }
+}
+
+/// The id of the license of the sale with this name.
+pub(crate) fn license_id(lookup: &LookupKey, name: &str) -> LicenseId {
+    key::license_id(lookup, &format!("sale {name}"))
 }
 
 impl Sold {
-    fn periods(&self) -> Option<LicenseSetting> {
-        self.periods_from.map(|from| LicenseSetting::PeriodsFrom(Some(from)))
-    }
-
     fn customer_name(&self) -> Arc<str> {
         self.name.clone().unwrap_or_else(|| name_from_address(&self.email))
     }
@@ -82,19 +95,25 @@ pub struct Record {
     /// The time of the newest statement.
     pub as_of: At,
     pub has_ended: bool,
-    /// The terms that the license has got; `None` until it exists.
-    terms: Option<StatedTerms>,
-    key: Option<SecretHash>,
-    /// The latest stated start of periods.
-    periods_from: Option<At>,
+    /// Up to cluster version 5: a copy of the terms that the license has got; `None` until it exists.
+    pub(crate) terms: Option<StatedTerms>,
+    pub(crate) key: Option<SecretHash>,
+    /// Up to cluster version 5: the latest stated start of periods.
+    pub(crate) periods_from: Option<At>,
     /// The keyed hashes of the stated address and name that the customer has got; `None` while one is being changed.
     contact: [Option<DocumentId>; 2],
     /// The customer's version when that change began. It can still be committed until the version has changed.
     changing: Option<u32>,
-    /// The late period that a new end has removed, until it is restored.
-    late: Option<Span>,
+    /// Up to cluster version 5: the late period that a new end has removed, until it is restored.
+    pub(crate) late: Option<Span>,
     /// The keyed hashes of the stated addresses for which the key was mailed.
     pub(super) mailed: Vec<DocumentId>,
+    /// The stated end. It is still needed when the license has another seller. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) end: Option<At>,
+    /// Whether the shop has left the end of updates to the plan. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub(crate) has_default_updates: bool,
 }
 
 impl Document for Record {
@@ -102,19 +121,23 @@ impl Document for Record {
 }
 
 impl Record {
+    pub(crate) fn of(ledger: &Ledger, name: &str) -> Option<Stored<Self>> {
+        documents::get(ledger, id_of(&[name]))
+    }
+
     fn is_renewed_by(&self, sold: &Sold) -> bool {
         let end = |terms: StatedTerms| terms.expires_at.unwrap_or(ENDLESS);
-        self.terms.is_some_and(|terms| end(sold.terms) > end(terms))
+        (self.end.or(self.terms.map(end))).is_some_and(|before| end(sold.terms) > before)
     }
 }
 
 impl Statement {
     pub fn record(&self, ledger: &Ledger) -> Option<Record> {
-        documents::get(ledger, id_of(&[&self.name])).map(|stored| stored.value)
+        Record::of(ledger, &self.name).map(|stored| stored.value)
     }
 
     pub fn license_id(&self, lookup: &LookupKey) -> LicenseId {
-        key::license_id(lookup, &format!("sale {}", self.name))
+        license_id(lookup, &self.name)
     }
 
     fn customer_id(&self, lookup: &LookupKey) -> CustomerId {
@@ -137,26 +160,27 @@ impl Statement {
 
     /// Returns the next command, or `None` when all is done. A statement that is refused has changed nothing.
     pub fn next(&self, ledger: &Ledger, lookup: &LookupKey) -> Result<Option<Command>, Rejection> {
+        if let Some(adoption) = released::of_shop(ledger, lookup, &self.name) {
+            return Ok(Some(adoption.command()));
+        }
         let change = self.next_change(ledger, lookup)?;
-        // The open period must end with the terms that it had.
-        Ok(self.new_period(ledger, lookup).or(change))
+        if !ledger.supports(Feature::Sales) {
+            // The open period must end with the terms that it had.
+            return Ok(self.new_period_at_version_5(ledger, lookup).or(change));
+        }
+        Ok(change.or_else(|| self.late_payment(ledger, lookup)))
     }
 
-    /// The latest start of periods wins, also from an outdated statement: a shop names it in only one of its events.
-    fn new_period(&self, ledger: &Ledger, lookup: &LookupKey) -> Option<Command> {
-        let license = ledger.license(self.license_id(lookup))?;
-        let mut stored = documents::get::<Record>(ledger, id_of(&[&self.name]))?;
-        let is_later = |sold: &&Sold| sold.periods_from > stored.value.periods_from && follows(ledger, license);
-        let sold = self.sold.as_ref().filter(is_later)?;
-        stored.value.periods_from = sold.periods_from;
-        let put = PutLicense {
-            license: Write::Update(unchanged(license)),
-            settings: vec![sold.periods()?],
-        };
-        let mut transaction = Transaction::default();
-        transaction.license(put.into());
-        transaction.update(&stored).audit("state_sale", Some(&self.name));
-        Some(transaction.command())
+    /// The latest payment counts, also from an outdated statement: a shop may name it in only one of its events.
+    fn late_payment(&self, ledger: &Ledger, lookup: &LookupKey) -> Option<Command> {
+        let license = ledger
+            .license(self.license_id(lookup))
+            .filter(|it| follows(ledger, it))?;
+        let (present, payment) = (ledger.statements(license), self.sold.as_ref()?.payment?);
+        let statements = vec![sale::Statement::Payment(payment), sale::Statement::Sale(present.sale)];
+        let is_later = present.periods.last.is_none_or(|last| last.from < payment.from);
+        (is_later && sold::changes(ledger, license, &statements))
+            .then(|| StateLicense::new(license.id, Some(license.version), statements).into())
     }
 
     fn next_change(&self, ledger: &Ledger, lookup: &LookupKey) -> Result<Option<Command>, Rejection> {
@@ -182,6 +206,9 @@ impl Statement {
         let license = ledger.license(self.license_id(lookup));
         let other = match (&self.sold, license) {
             (Some(sold), None) => step.create(sold)?,
+            (_, Some(license)) if follows(ledger, license) && !ledger.supports(Feature::Sales) => {
+                step.follow_at_version_5(license, &before)?
+            }
             (Some(sold), Some(license)) if follows(ledger, license) => step.update(sold, license, &before)?,
             (Some(sold), Some(license)) if before.is_renewed_by(sold) && !is_manual(ledger, license.id) => {
                 let problem = "the buyer has bought this license again here, and would pay twice; refund this sale";
@@ -189,7 +216,10 @@ impl Statement {
                     problem: problem.into(),
                 });
             }
-            (None, Some(license)) if follows(ledger, license) && !before.has_ended => step.end(license),
+            (None, Some(license)) if follows(ledger, license) && !before.has_ended => {
+                step.end(license);
+                None
+            }
             _ => None,
         };
         if other.is_some() || (step.record == before && step.transaction.is_empty()) {
@@ -204,12 +234,12 @@ impl Statement {
 }
 
 /// One transaction in the making. A method returns a command if that must run instead.
-struct Step<'a> {
-    statement: &'a Statement,
-    ledger: &'a Ledger,
+pub(crate) struct Step<'a> {
+    pub(crate) statement: &'a Statement,
+    pub(crate) ledger: &'a Ledger,
     lookup: &'a LookupKey,
-    record: Record,
-    transaction: Transaction,
+    pub(crate) record: Record,
+    pub(crate) transaction: Transaction,
 }
 
 impl Step<'_> {
@@ -258,113 +288,113 @@ impl Step<'_> {
             expires_at: terms.expires_at,
             ..key::new_license(lookup, ledger, id, terms.plan, customer)
         };
-        (self.record.terms, self.record.key) = (Some(terms), key.as_ref().map(|(hash, _)| *hash));
-        self.record.periods_from = sold.periods_from;
+        self.record.key = key.as_ref().map(|(hash, _)| *hash);
         if let Some(key) = key {
             (license.key, license.key_hint) = key;
         }
-        let dates = dates_with(terms.updates_end(ledger, starts_at));
-        let settings = dates.into_iter().chain(sold.periods()).collect();
-        let license = Write::Create(license);
-        self.transaction.license(PutLicense { license, settings }.into());
+        if ledger.supports(Feature::Sales) {
+            let (statements, license) = (self.statements(sold, starts_at, None), Write::Create(license).into());
+            self.transaction.license(StateLicense { license, statements }.into());
+        } else {
+            self.create_at_version_5(sold, license, starts_at);
+        }
         Ok(None)
     }
 
+    /// What the shop has sold, for a license with the `present` statements.
+    fn statements(&mut self, sold: &Sold, starts_at: At, present: Option<&Statements>) -> Vec<sale::Statement> {
+        let mut sale = sold.terms.sale(self.ledger, starts_at);
+        (sale.paid_until, sale.renews) = (sold.paid_until.unwrap_or(sale.grace_until), sold.renews);
+        let is_default = sold.terms.updates_until.is_none();
+        // The plan's days of updates apply as they were when it was sold.
+        if let Some(present) =
+            present.filter(|it| is_default && self.record.has_default_updates && it.sale.plan == sale.plan)
+        {
+            sale.updates_until = present.sale.updates_until;
+        }
+        (self.record.end, self.record.has_default_updates) = (Some(sale.grace_until), is_default);
+        let payment = sold.payment.map(sale::Statement::Payment);
+        payment
+            .into_iter()
+            .chain([sold::of_sale(present, sale, false)])
+            .collect()
+    }
+
     fn update(&mut self, sold: &Sold, license: &License, before: &Record) -> Result<Option<Command>, Rejection> {
-        let (new, old) = (sold.terms, self.record.terms.unwrap_or(sold.terms));
-        if new.plan != old.plan && !can_move(self.ledger, license.plan, new.plan) {
+        let (ledger, present) = (self.ledger, self.ledger.statements(license));
+        let key = self.checked_change(sold, license, present.sale.plan)?;
+        self.record.key = key.as_ref().map(|(hash, _)| *hash).or(self.record.key);
+        let update = UpdateLicense {
+            key: key.filter(|(hash, _)| *hash != license.key),
+            ..UpdateLicense::unchanged(license.id, Some(license.version))
+        };
+        let mut statements = self.statements(sold, license.starts_at, Some(&present));
+        statements.extend(self.purchases(license, &present, sold.terms));
+        if update.key.is_some() || sold::changes(ledger, license, &statements) {
+            let license = Write::Update(update).into();
+            self.transaction.license(StateLicense { license, statements }.into());
+        } else if !ledger.is_erased(license.customer) {
+            return Ok(self.follow_buyer(sold, license, before));
+        }
+        Ok(None)
+    }
+
+    /// Refuses a plan to which the license cannot move from the one that was `stated` before. Returns the shop's own
+    /// key if it is a new one.
+    pub(crate) fn checked_change(
+        &self,
+        sold: &Sold,
+        license: &License,
+        stated: PlanId,
+    ) -> Result<Option<(SecretHash, Arc<str>)>, Rejection> {
+        if sold.terms.plan != stated && !can_move(self.ledger, license.plan, sold.terms.plan) {
             return Err(invalid(
                 "plan",
                 "expected a plan of the same product and kind of seat; state a new sale instead",
             ));
         }
         let key = self.checked_key(sold, license.id)?;
-        let key = key.filter(|(hash, _)| Some(*hash) != self.record.key);
-        let with_old_end = StatedTerms {
-            expires_at: old.expires_at,
-            ..new
-        };
-        if with_old_end != old || key.is_some() {
-            self.record.terms = Some(with_old_end);
-            self.record.key = key.as_ref().map(|(hash, _)| *hash).or(self.record.key);
-            self.change_terms(license, old, new, key.filter(|(hash, _)| *hash != license.key));
-        } else if new.expires_at != old.expires_at {
-            self.record.terms = Some(new);
-            // Of the time that was added here, only what has not passed yet is carried over.
-            let passed = self.statement.as_of.min(license.expires_at.unwrap_or(ENDLESS));
-            let old_end = old.expires_at.map(|end| end.max(passed));
-            self.extend(license, moved(license.expires_at, old_end, new.expires_at));
-        } else if let Some(late) = self.record.late.take() {
-            let dates = self.ledger.dates(license.id);
-            let put = PutLicense::with_dates(Write::Update(unchanged(license)), Dates { late, ..dates });
-            self.transaction.license(put.into());
-        } else if !self.ledger.is_erased(license.customer) {
-            return Ok(self.follow_buyer(sold, license, before));
-        }
-        Ok(None)
+        Ok(key.filter(|(hash, _)| Some(*hash) != self.record.key))
     }
 
-    fn change_terms(
-        &mut self,
-        license: &License,
-        old: StatedTerms,
-        new: StatedTerms,
-        key: Option<(SecretHash, Arc<str>)>,
-    ) {
-        let ledger = self.ledger;
-        let [stated_before, stated] = [old, new].map(|terms| terms.seat_count(ledger));
-        let (before, after) = self.move_base(license, old, new).unwrap_or((stated_before, stated));
-        let seats = if (license.plan, license.seats) == (old.plan, old.seats) && before == stated_before {
-            new.seats
-        } else if (new.plan, new.seats) == (old.plan, old.seats) {
-            license.seats
-        } else {
-            // Seats that were added here stay on top of the shop's.
-            Some(shifted(seats_of(ledger, license), before, after))
-        };
-        let update = UpdateLicense {
-            plan: (new.plan != old.plan).then_some(new.plan),
-            seats: Some(seats),
-            key,
-            ..unchanged(license)
-        };
-        let mut dates = ledger.dates(license.id);
-        let [from, to] = [old, new].map(|terms| terms.updates_end(ledger, license.starts_at));
-        dates.updates_until = moved(dates.updates_until, from, to);
-        let put = PutLicense::with_dates(Write::Update(update), dates);
-        self.transaction.license(put.into());
-    }
-
-    /// Makes the purchases in the portal, their prices and their refunds build on the shop's new terms. Returns the
-    /// seats that the shop and these purchases give together, before and after.
-    fn move_base(&mut self, license: &License, old: StatedTerms, new: StatedTerms) -> Option<(u32, u32)> {
+    /// Makes the purchases in the portal, their prices and their refunds build on the shop's new plan and seats.
+    fn purchases(&mut self, license: &License, present: &Statements, new: StatedTerms) -> Option<sale::Statement> {
         let ledger = self.ledger;
         let mut stored = Sale::of(ledger, license.id)?;
-        let sale = &mut stored.value;
-        let (mut base, before, additions) = (sale.base?, sale.seats?, Payment::added_to(ledger, sale));
-        let (from, to, is_moved) = (old.seat_count(ledger), new.seat_count(ledger), new.plan != old.plan);
-        base.seats = shifted(base.seats, from, to);
-        if (is_moved || to != from) && to < LICENSE_SEATS_MAX {
-            base.packs = whole_packs(ledger, to, new.plan);
+        let (mut base, sold) = (stored.value.base?, stored.value.base_sold(ledger)?);
+        let (seats, is_moved) = (new.seat_count(ledger), new.plan != present.sale.plan);
+        if (is_moved || Some(seats) != sold.seats) && seats < LICENSE_SEATS_MAX {
+            base.packs = whole_packs(ledger, seats, new.plan);
         }
-        if is_moved {
-            let [from, to] = [old, new].map(|terms| terms.updates_end(ledger, license.starts_at));
-            base.updates_until = moved(base.updates_until, from, to);
-            (base.plan, base.replaced) = (new.plan, Some(additions.len()));
-        }
-        let origin = Origin::Base(license.customer, base);
-        let paid = owned::terms(ledger, origin, &additions, Settings::of(ledger).policy.on_dispute);
-        (sale.base, sale.seats) = (Some(base), Some(paid.seats));
-        if is_moved {
-            (sale.plan, sale.updates_until) = (Some(paid.plan), paid.updates_until);
-        }
+        let additions = Payment::added_to(ledger, &stored.value);
+        base.replaced = is_moved.then_some(additions.len()).or(base.replaced);
+        stored.value.base.replace(base).filter(|before| *before != base)?;
         self.transaction.update(&stored);
-        Some((before, paid.seats))
+        let origin = Origin::Base(license.customer, base, sold);
+        Some(sale::Statement::Purchases(owned::purchases(ledger, origin, &additions)))
+    }
+
+    /// Ends the sale as a refund does.
+    fn end(&mut self, license: &License) {
+        let present = self.ledger.statements(license);
+        let end = (self.statement.as_of.min(self.ledger.at())).min(present.sale.grace_until);
+        let sale = sale::Sale {
+            seller: Seller::Shop,
+            paid_until: present.sale.paid_until.min(end),
+            grace_until: end,
+            renews: false,
+            is_returned: true,
+            ..present.sale
+        };
+        self.record.end = Some(end);
+        let statements = vec![sold::of_sale(Some(&present), sale, false)];
+        self.transaction
+            .license(StateLicense::new(license.id, Some(license.version), statements).into());
     }
 
     /// Gives the sale's own customer an address or a name that the shop has changed. Then mails the key, once for each
     /// address.
-    fn follow_buyer(&mut self, sold: &Sold, license: &License, before: &Record) -> Option<Command> {
+    pub(crate) fn follow_buyer(&mut self, sold: &Sold, license: &License, before: &Record) -> Option<Command> {
         let Self { ledger, lookup, .. } = *self;
         let customer = ledger
             .customer(license.customer)
@@ -411,29 +441,6 @@ impl Step<'_> {
         None
     }
 
-    fn end(&mut self, license: &License) -> Option<Command> {
-        let end = self
-            .statement
-            .as_of
-            .min(self.ledger.at())
-            .min(license.expires_at.unwrap_or(ENDLESS));
-        self.record.terms.as_mut()?.expires_at = self.extend(license, Some(end));
-        None
-    }
-
-    /// Sets the license's end, which must be after its start. Returns that end.
-    fn extend(&mut self, license: &License, end: Option<At>) -> Option<At> {
-        let end = end.map(|end| end.max(license.starts_at.after(Span::from_ms(1))));
-        let late = self.ledger.dates(license.id).late;
-        self.record.late = Some(late).filter(|late| *late != Span::default()).or(self.record.late);
-        self.transaction.license(LicenseChange::Act {
-            license: license.id,
-            if_version: license.version,
-            action: LicenseAction::Extend(end),
-        });
-        end
-    }
-
     /// Returns the hash and the hint of the shop's own key.
     fn checked_key(&self, sold: &Sold, own: LicenseId) -> Result<Option<(SecretHash, Arc<str>)>, Rejection> {
         let Some(key) = &sold.key else { return Ok(None) };
@@ -449,12 +456,27 @@ impl Step<'_> {
 }
 
 impl StatedTerms {
-    fn seat_count(self, ledger: &Ledger) -> u32 {
+    pub(crate) fn seat_count(self, ledger: &Ledger) -> u32 {
         let of_plan = || Some(ledger.plan(self.plan)?.terms.seats);
         self.seats.or_else(of_plan).unwrap_or_default()
     }
 
-    fn updates_end(self, ledger: &Ledger, start: At) -> Option<At> {
+    /// The sale of a license that starts at `start`, if all its time is paid.
+    pub(crate) fn sale(self, ledger: &Ledger, start: At) -> sale::Sale {
+        let end = self.expires_at.unwrap_or(ENDLESS);
+        sale::Sale {
+            seller: Seller::Shop,
+            plan: self.plan,
+            seats: self.seats,
+            updates_until: self.updates_end(ledger, start).unwrap_or(ENDLESS),
+            paid_until: end,
+            grace_until: end,
+            renews: false,
+            is_returned: false,
+        }
+    }
+
+    pub(crate) fn updates_end(self, ledger: &Ledger, start: At) -> Option<At> {
         let of_plan = || {
             ledger
                 .plan_settings(self.plan)
@@ -467,36 +489,8 @@ impl StatedTerms {
     }
 }
 
-/// A number of seats after a part of it has changed from `old` to `new`.
-fn shifted(seats: u32, old: u32, new: u32) -> u32 {
-    (seats + new).saturating_sub(old).clamp(1, LICENSE_SEATS_MAX)
-}
-
-/// An end after the shop has moved it from `old` to `new`. Time that was added here stays on top.
-fn moved(current: Option<At>, old: Option<At>, new: Option<At>) -> Option<At> {
-    let [current, old, new] = [current, old, new].map(|end| end.unwrap_or(ENDLESS));
-    let end = match (new == old, current > old) {
-        (true, _) => current,
-        (false, true) if current == ENDLESS => ENDLESS,
-        (false, true) => new.after(current.since(old)).min(ENDLESS),
-        (false, false) => new,
-    };
-    Some(end).filter(|end| *end != ENDLESS)
-}
-
-pub(super) const fn unchanged(license: &License) -> UpdateLicense {
-    UpdateLicense {
-        id: license.id,
-        if_version: Some(license.version),
-        plan: None,
-        seats: None,
-        entitlements: None,
-        key: None,
-    }
-}
-
 /// A license that was revoked, or bought again here, no longer follows the shop.
-pub(super) fn follows(ledger: &Ledger, license: &License) -> bool {
+pub(crate) fn follows(ledger: &Ledger, license: &License) -> bool {
     !matches!(license.status, LicenseStatus::Revoked { .. }) && is_manual(ledger, license.id)
 }
 

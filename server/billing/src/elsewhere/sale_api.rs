@@ -6,7 +6,9 @@ use ledger::Ledger;
 use ledger::cluster::Shop;
 use ledger::command::Command;
 use ledger::outcome::{Outcome, Rejection};
+use ledger::sale;
 use ledger::time::{At, Span};
+use ledger::version::Feature;
 use raft::ProposeError;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
@@ -26,10 +28,11 @@ use usher_node::documents::Transaction;
 use usher_people::sign_up::unopened::is_unopened;
 use utoipa::ToSchema;
 
-use super::sale::{Sold, StatedTerms, Statement, follows};
+use super::sale::{Sold, StatedTerms, Statement, follows, payment_from};
 use crate::api::guest_address::move_seat;
 use crate::api::state::BillingApi;
 use crate::api::within;
+use crate::days;
 use crate::queue::Task;
 use crate::record::Sale;
 use crate::terms::{ENDLESS, LICENSE_SEATS_MAX};
@@ -48,7 +51,8 @@ const STEPS_MAX: usize = 24;
 pub(crate) struct SaleStatement {
     /// When this was true, such as the time of the shop's event. An older statement than the last one is ignored.
     as_of: Timestamp,
-    /// Ends the license, as after a refund. The members below are then ignored.
+    /// Ends the license after a refund or a lost dispute, with the days that staff gave. The members below are then
+    /// ignored. For a cancellation or a pause, send its time as `expires_at` instead.
     #[serde(default)]
     ended: bool,
     /// The buyer's address. Required unless `ended` is `true`.
@@ -66,11 +70,51 @@ pub(crate) struct SaleStatement {
     /// Default: all updates if the sale has an end. Otherwise the days of updates of the plan or its offer.
     #[serde(default, deserialize_with = "end")]
     updates_until: Option<Timestamp>,
-    /// When the periods of meters begin, such as the first payment after a trial. A later time than all stated before closes the open period and
-    /// begins a new one, also if `as_of` is older. An earlier time is ignored. Default: as before, at first the license's start.
+    /// The end of the paid time, if `expires_at` includes a grace after it. Default: `expires_at`.
+    #[schema(value_type = Option<Timestamp>)]
+    paid_until: Option<End>,
+    /// When the time of the last payment begins. The periods of meters follow it. A later time than all stated before
+    /// counts, also if `as_of` is older. An earlier time is ignored.
     periods_from: Option<Timestamp>,
+    /// What the last payment was for. It needs `periods_from`. Without it, each later `periods_from` begins a month.
+    paid_for: Option<PaidFor>,
+    /// Whether a subscription will pay for the time after `paid_until`. Default: `false`.
+    #[serde(default)]
+    renews: bool,
     /// The shop's own key. Without it, a new license gets a key from usher, and an existing one keeps its key.
     license_key: Option<KeyText>,
+}
+
+/// What a payment was for: a trial, whole months, whole years, or any other time.
+#[derive(Clone, Copy, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum PaidFor {
+    Trial,
+    Months,
+    Years,
+    Date,
+}
+
+impl PaidFor {
+    fn payment(self, from: Option<At>, until: At) -> Result<sale::Payment, ApiError> {
+        let paid_for = match self {
+            Self::Trial => sale::PaidFor::Trial,
+            Self::Months => sale::PaidFor::Months,
+            Self::Years => sale::PaidFor::Years,
+            Self::Date => sale::PaidFor::Date,
+        };
+        let problem = "missing; `paid_for` needs the time at which the payment's time begins";
+        let from = from.ok_or_else(|| ApiError::field("periods_from", problem))?;
+        if until < from {
+            return Err(ApiError::field("periods_from", "it is after the end of the paid time"));
+        }
+        // A day is left for a change to summer time, and for an end at the last moment of a day.
+        if until.after(days(1)) < from.after(paid_for.length_min()) {
+            let problem = "less than that is paid from `periods_from` on; say `date` for a part of a period";
+            return Err(ApiError::field("paid_for", problem));
+        }
+        Ok(sale::Payment { paid_for, from, until })
+    }
 }
 
 impl SaleStatement {
@@ -103,6 +147,10 @@ impl SaleStatement {
             if ledger.site().is_some() {
                 return Err(ApiError::field("plan", "a site has only the pools of its grant"));
             }
+            if (self.paid_for.is_some() || self.paid_until.is_some() || self.renews) && !ledger.supports(Feature::Sales)
+            {
+                return Err(ProposeError::NotUpgraded.into());
+            }
             match today_is_unknown(api, ledger) {
                 Some(problem) => Err(ApiError::new(
                     Code::Conflict,
@@ -111,12 +159,29 @@ impl SaleStatement {
                 None => plan_of_request(ledger, &plan),
             }
         })?;
-        let expires_at = self.expires_at.map(|end| end.at(&api.time_zone()));
+        let [expires_at, paid_until] = [self.expires_at, self.paid_until].map(|end| Some(end?.at(&api.time_zone())));
+        match (expires_at, paid_until) {
+            (None, None) if self.renews => return Err(ApiError::field("renews", "a sale without an end cannot renew")),
+            (None, Some(_)) => {
+                return Err(ApiError::field(
+                    "expires_at",
+                    "missing; `paid_until` needs the license's end",
+                ));
+            }
+            _ if paid_until > expires_at => return Err(ApiError::field("paid_until", "it is after `expires_at`")),
+            _ => {}
+        }
+        let payment = match self.paid_for {
+            Some(paid_for) => Some(paid_for.payment(periods_from, paid_until.or(expires_at).unwrap_or(ENDLESS))?),
+            None => periods_from.map(payment_from),
+        };
         let sold = Sold {
             email: self.email.ok_or_else(|| missing("email"))?.into(),
             name: self.name.map(Into::into),
             key: self.license_key.map(|KeyText(key)| key),
-            periods_from,
+            payment,
+            paid_until,
+            renews: self.renews,
             terms: StatedTerms {
                 plan,
                 seats: self
@@ -152,7 +217,7 @@ pub(crate) struct OutsideSale {
 }
 
 /// State a sale of another shop. The first statement creates a customer and a license, and mails the key. A later one
-/// changes what differs from the last. Calls can be repeated, and can arrive in any order.
+/// replaces the last. Calls can be repeated, and can arrive in any order.
 #[utoipa::path(
     put, path = "/sales/{shop}/{id}", tag = "billing", request_body = SaleStatement,
     params(
@@ -170,7 +235,26 @@ pub(crate) async fn state_sale(
     request: Json<SaleStatement>,
 ) -> Result<Resource<OutsideSale>, ApiError> {
     let Path((shop, id)) = path.map_err(|_| ApiError::field("id", "the path is not valid UTF-8"))?;
-    let known = Shop::named(&shop).ok_or_else(|| ApiError::field("shop", Shop::EXPECTED))?;
+    let statement = request.value.checked(&api, sale_name(&api, &caller, &shop, &id)?)?;
+    apply(&api, &caller, &statement).await?;
+    let license = statement.license_id(api.lookup());
+    follow_waiting_payments(&api, license).await?;
+    Ok(Resource::plain(api.cluster().ledger(|ledger: &Ledger| {
+        let (record, license) = (statement.record(ledger).unwrap_or_default(), ledger.license(license));
+        OutsideSale {
+            as_of: Timestamp(record.as_of),
+            ended: record.has_ended,
+            ignored: statement.is_outdated(&record) || license.is_some_and(|it| !follows(ledger, it)),
+            license_id: license.map(|it| Id(it.id)),
+            customer_id: license.map(|it| Id(it.customer)),
+            license_key: statement.key(ledger, api.lookup()),
+        }
+    })))
+}
+
+/// The name of a sale, if the caller may state those of its shop.
+pub(super) fn sale_name(api: &BillingApi, caller: &Caller, shop: &str, id: &str) -> Result<String, ApiError> {
+    let known = Shop::named(shop).ok_or_else(|| ApiError::field("shop", Shop::EXPECTED))?;
     if let Some(own) = api
         .cluster()
         .ledger(|ledger| caller.shop(ledger))
@@ -187,21 +271,7 @@ pub(crate) async fn state_sale(
             format!("expected 1 to {ID_CHARS_MAX} visible ASCII characters"),
         ));
     }
-    let statement = request.value.checked(&api, format!("{shop}/{id}"))?;
-    apply(&api, &caller, &statement).await?;
-    let license = statement.license_id(api.lookup());
-    follow_waiting_payments(&api, license).await?;
-    Ok(Resource::plain(api.cluster().ledger(|ledger: &Ledger| {
-        let (record, license) = (statement.record(ledger).unwrap_or_default(), ledger.license(license));
-        OutsideSale {
-            as_of: Timestamp(record.as_of),
-            ended: record.has_ended,
-            ignored: statement.is_outdated(&record) || license.is_some_and(|it| !follows(ledger, it)),
-            license_id: license.map(|it| Id(it.id)),
-            customer_id: license.map(|it| Id(it.customer)),
-            license_key: statement.key(ledger, api.lookup()),
-        }
-    })))
+    Ok(format!("{shop}/{id}"))
 }
 
 /// After a restore, the purchases in the portal wait until the sale has created their license again.

@@ -13,6 +13,7 @@ use super::payment::{COMPARED, Payment, PaymentState};
 use super::upgrades::Chain;
 use crate::money::amount_text;
 use crate::record::{DEBIT_MAX, LOST_SHOWN, Sale};
+use crate::terms::ENDLESS;
 
 impl Payment {
     /// Returns an alert if the license does not match this upgrade.
@@ -48,7 +49,7 @@ impl Payment {
                     .into(),
             );
         }
-        let origin = Origin::of(purchase.as_ref(), self.order.customer, &sale)?;
+        let origin = Origin::of(ledger, purchase.as_ref(), self.order.customer, &sale)?;
         let coverage = Coverage::of(ledger, origin, &additions, &chain, self);
         let overpaid = coverage.overpaid(self.amount) - self.returned;
         if overpaid > 0 {
@@ -68,9 +69,9 @@ impl Payment {
     /// Whether the license does not get what this payment bought.
     fn is_unused(&self, ledger: &Ledger, license: LicenseId) -> bool {
         let purchase = Self::of_license(ledger, license).filter(Self::is_valid);
-        let base = Sale::of(ledger, license).and_then(|sale| sale.value.base);
+        let base = Sale::of(ledger, license).and_then(|sale| sale.value.base_sold(ledger));
         let of_purchase = purchase.as_ref().map(|purchase| purchase.order.updates_days.is_some());
-        let Some(updates_end) = of_purchase.or(base.map(|base| base.updates_until.is_some())) else {
+        let Some(updates_end) = of_purchase.or(base.map(|base| base.updates_until < ENDLESS)) else {
             return true;
         };
         // A suspension for a dispute is left out here, because it has a separate alert.

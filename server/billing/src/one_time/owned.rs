@@ -3,6 +3,7 @@
 
 use ledger::Ledger;
 use ledger::id::CustomerId;
+use ledger::sale::{self, PaidFor, Purchases, Seller, Sold};
 use ledger::time::At;
 
 use super::order::Buys;
@@ -24,19 +25,49 @@ pub(crate) fn renewed(until: At, paid_at: At, updates_days: u32) -> At {
 #[derive(Clone, Copy)]
 pub(crate) enum Origin<'a> {
     Purchase(&'a Payment),
-    Base(CustomerId, Base),
+    Base(CustomerId, Base, Sold),
 }
 
 impl<'a> Origin<'a> {
     /// Returns `None` unless a one-time payment bought the license or the sale has a `base`.
-    pub(super) fn of(purchase: Option<&'a Payment>, customer: CustomerId, sale: &Sale) -> Option<Self> {
-        purchase
-            .map(Self::Purchase)
-            .or(sale.base.map(|base| Self::Base(customer, base)))
+    pub(crate) fn of(
+        ledger: &Ledger,
+        purchase: Option<&'a Payment>,
+        customer: CustomerId,
+        sale: &Sale,
+    ) -> Option<Self> {
+        let base = || Some(Self::Base(customer, sale.base?, sale.base_sold(ledger)?));
+        purchase.map(Self::Purchase).or_else(base)
+    }
+
+    fn sold(self) -> Sold {
+        match self {
+            Self::Purchase(Payment { order, paid_at, .. }) => Sold {
+                plan: order.plan,
+                seats: Some(order.seats.clamp(1, LICENSE_SEATS_MAX)),
+                updates_until: order.updates_days.map_or(ENDLESS, |count| paid_at.after(days(count))),
+            },
+            Self::Base(.., sold) => sold,
+        }
+    }
+
+    /// The base sale, if it gives a license until `end`.
+    pub(crate) fn sale(self, end: At) -> sale::Sale {
+        let (sold, is_bought) = (self.sold(), matches!(self, Self::Purchase(_)));
+        sale::Sale {
+            seller: if is_bought { Seller::OneTime } else { Seller::Staff },
+            plan: sold.plan,
+            seats: sold.seats,
+            updates_until: sold.updates_until,
+            paid_until: end,
+            grace_until: end,
+            renews: false,
+            is_returned: end == At::default(),
+        }
     }
 
     fn replaces(self, upgrade: &Payment, additions: &[Payment]) -> bool {
-        matches!(self, Self::Base(_, base) if base.replaces(upgrade, additions))
+        matches!(self, Self::Base(_, base, _) if base.replaces(upgrade, additions))
     }
 
     /// The seats that a counted upgrade adds. A replaced one adds only its share for the packs that were bought here.
@@ -77,7 +108,7 @@ impl Coverage {
     ) -> Self {
         let first = match origin {
             Origin::Purchase(purchase) => purchase.order.added_packs(ledger),
-            Origin::Base(_, base) => base.packs,
+            Origin::Base(_, base, _) => base.packs,
         };
         let (valid, others): (Vec<_>, Vec<_>) = chain
             .seats_before(upgrade, additions)
@@ -121,17 +152,8 @@ impl Coverage {
     }
 }
 
-/// Calculates the terms of a license. `additions` are its payments for seats, updates or upgrades. `ledger` is read
-/// only for the packs of older orders that do not state them.
-pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], on_dispute: OnDispute) -> PaidTerms {
-    let (mut terms, purchase) = match origin {
-        Origin::Purchase(purchase) => (of_purchase(purchase), Some(purchase)),
-        Origin::Base(customer, base) => (of_base(customer, base), None),
-    };
-    let chain = origin.chain(additions);
-    let sets_plan = |upgrade: &&Payment| !origin.replaces(upgrade, additions);
-    let upgraded = chain.counted.last().copied().filter(sets_plan).map(|it| it.order.plan);
-    let before = chain.undone.filter(sets_plan).and_then(|it| it.order.from_plan);
+/// The payments that add to a license, oldest first.
+fn counted<'a>(chain: &Chain<'a>, additions: &'a [Payment]) -> Vec<&'a Payment> {
     let counts = |payment: &&Payment| match payment.order.buys {
         // A refunded upgrade that stays in the chain still determines the plan, but adds no seats or updates.
         Buys::Upgrade => chain.counts(payment) && payment.is_valid(),
@@ -139,30 +161,67 @@ pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], 
     };
     let mut counted: Vec<_> = additions.iter().filter(counts).collect();
     counted.sort_by_key(|payment| (payment.paid_at, &payment.id));
-    for payment @ Payment { order, paid_at, .. } in &counted {
+    counted
+}
+
+/// Adds up a license's payments for seats, updates or upgrades. `ledger` is read only for the packs of older orders
+/// that do not state them.
+pub(crate) fn purchases(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment]) -> Purchases {
+    let chain = origin.chain(additions);
+    let sets_plan = |upgrade: &&Payment| !origin.replaces(upgrade, additions);
+    let upgraded = chain.counted.last().copied().filter(sets_plan).map(|it| it.order.plan);
+    let before = chain.undone.filter(sets_plan).and_then(|it| it.order.from_plan);
+    let mut purchases = Purchases {
+        plan: before.or(upgraded),
+        ..Purchases::default()
+    };
+    for payment @ Payment { order, paid_at, .. } in counted(&chain, additions) {
         let seats = match order.buys {
             Buys::Upgrade => origin.seats_of(ledger, additions, &chain, payment),
             Buys::License | Buys::Seats | Buys::Updates | Buys::TopUp => order.seats,
         };
-        terms.seats = terms.seats.saturating_add(seats);
-        terms.updates_until.take_if(|_| order.all_updates);
+        purchases.seats = purchases.seats.saturating_add(seats).min(LICENSE_SEATS_MAX);
+        if order.all_updates {
+            purchases.updates_until_min = ENDLESS;
+        }
         if let Some(count) = order.updates_days {
-            let from = terms
-                .updates_until
-                .map(|until| until.max(order.updates_from.unwrap_or_default()));
-            terms.updates_until = from.map(|from| renewed(from, *paid_at, count));
+            purchases.renew_updates(order.updates_from.unwrap_or_default().max(*paid_at), days(count));
         }
     }
-    let is_disputed = counted
-        .into_iter()
-        .chain(purchase)
-        .any(|payment| payment.state == PaymentState::Disputed);
-    let suspension = (is_disputed && on_dispute == OnDispute::Suspend).then_some(Block::Disputed);
+    purchases
+}
+
+/// Calculates the terms of a license. One that was not bought through usher counts as endless, because no payment
+/// changes its end.
+pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], on_dispute: OnDispute) -> PaidTerms {
+    let (customer, purchase) = match origin {
+        Origin::Purchase(purchase) => (purchase.order.customer, Some(purchase)),
+        Origin::Base(customer, ..) => (customer, None),
+    };
+    let sold = purchases(ledger, origin, additions).on_top_of(origin.sold());
+    let mut payments = counted(&origin.chain(additions), additions).into_iter().chain(purchase);
+    let is_suspended = on_dispute == OnDispute::Suspend && payments.any(|it| it.state == PaymentState::Disputed);
+    let is_revoked = purchase.is_some_and(|it| it.on_refund == Some(OnRefund::Revoke));
     PaidTerms {
-        plan: before.or(upgraded).unwrap_or(terms.plan),
-        seats: terms.seats.clamp(1, LICENSE_SEATS_MAX),
-        block: terms.block.or(suspension),
-        ..terms
+        customer,
+        plan: sold.plan,
+        seats: sold.seats.unwrap_or_default().max(1),
+        end: if purchase.is_none_or(Payment::is_valid) {
+            ENDLESS
+        } else {
+            At::default()
+        },
+        updates_until: sold.updates_until.unless_never(),
+        block: (is_revoked.then_some(Block::Refunded)).or(is_suspended.then_some(Block::Disputed)),
+    }
+}
+
+/// What the payment that bought a license was for.
+pub(crate) const fn payment(purchase: &Payment) -> sale::Payment {
+    sale::Payment {
+        paid_for: PaidFor::Date,
+        from: purchase.paid_at,
+        until: ENDLESS,
     }
 }
 
@@ -175,37 +234,4 @@ pub(super) fn upgrade_seats(ledger: &Ledger, origin: Origin<'_>, additions: &[Pa
     };
     let upgrades = additions.iter().filter(|payment| payment.order.buys == Buys::Upgrade);
     upgrades.map(|upgrade| (upgrade.clone(), seats(upgrade))).collect()
-}
-
-fn of_purchase(purchase: &Payment) -> PaidTerms {
-    let order = &purchase.order;
-    PaidTerms {
-        customer: order.customer,
-        plan: order.plan,
-        seats: order.seats,
-        end: if purchase.is_valid() { ENDLESS } else { At::default() },
-        updates_until: order.updates_days.map(|count| purchase.paid_at.after(days(count))),
-        block: (purchase.on_refund == Some(OnRefund::Revoke)).then_some(Block::Refunded),
-        bought_at: Some(purchase.paid_at),
-        is_early: false,
-        continues_at: None,
-        bought_again: None,
-    }
-}
-
-/// Returns the terms of a license that was not bought through usher. Its sale also starts with the end `ENDLESS`, so
-/// billing sees no difference and never changes the license's real end.
-const fn of_base(customer: CustomerId, base: Base) -> PaidTerms {
-    PaidTerms {
-        customer,
-        plan: base.plan,
-        seats: base.seats,
-        end: ENDLESS,
-        updates_until: base.updates_until,
-        block: None,
-        bought_at: None,
-        is_early: false,
-        continues_at: None,
-        bought_again: None,
-    }
 }

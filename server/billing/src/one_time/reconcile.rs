@@ -7,7 +7,9 @@ use ledger::Ledger;
 use ledger::catalogue::LicenseStatus;
 use ledger::id::{LicenseId, Seq};
 use ledger::meter::ChangeMeter;
+use ledger::sale::Statement;
 use ledger::time::At;
+use ledger::version::Feature;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::{self, Mail, Notice};
@@ -20,8 +22,9 @@ use crate::history::Fact;
 use crate::reconcile::Step;
 use crate::record::{Base, LicenseSource, Record, Sale};
 use crate::settings::Policy;
-use crate::terms::{ENDLESS, PaidTerms, can_continue, is_sellable, next_change, seats_of};
-use crate::{key, notices};
+use crate::terms::{ENDLESS, PaidTerms, can_continue, is_sellable, seats_of};
+use crate::version_5::terms::Starts;
+use crate::{key, notices, released, sold, version_5};
 
 /// One reconciliation of a payment.
 #[derive(Debug)]
@@ -55,21 +58,35 @@ impl Run {
         }
         let (mut has_changed, mut upgrades) = (!has_written, Vec::new());
         if let Some(license) = payment.license.filter(|_| !is_top_up) {
+            if let Some(adoption) = released::transaction(ledger, license) {
+                return Step::Commit(Box::new(adoption));
+            }
             let (old, read) = Sale::of(ledger, license).map(|old| (old.value, old.revision)).unzip();
             let mut sale = old.clone().unwrap_or_else(|| first_sale(ledger, license, &payment));
             set_base(ledger, &mut sale, &payment);
             if is_new {
                 join(ledger, &mut sale, &payment);
             }
+            if ledger.supports(Feature::Sales) {
+                sale.forget_copies();
+            }
             let (purchase, additions) = payments_of(ledger, &sale, &payment);
             // After a restore, additions can be seen before the purchase.
-            if let Some(origin) = Origin::of(purchase.as_ref(), payment.order.customer, &sale) {
+            if let Some(origin) = Origin::of(ledger, purchase.as_ref(), payment.order.customer, &sale) {
                 let terms = owned::terms(ledger, origin, &additions, self.policy.on_dispute);
                 upgrades = owned::upgrade_seats(ledger, origin, &additions);
                 if is_new || before.as_ref().is_some_and(Payment::is_valid) != payment.is_valid() {
                     report(ledger, lookup, &mut transaction, &sale, &payment, terms);
                 }
-                if let Some(change) = next_change(ledger, lookup, &mut sale, terms) {
+                let change = if ledger.supports(Feature::Sales) {
+                    let statements = statements(ledger, license, origin, &additions, is_new.then_some(&payment));
+                    sold::next_change(ledger, lookup, license, terms, statements)
+                } else {
+                    let starts = Starts::of_purchase(purchase.as_ref().map(|it| it.paid_at));
+                    version_5::terms::next_change(ledger, lookup, &mut sale, terms, starts)
+                };
+                if let Some(change) = change {
+                    has_changed = true;
                     transaction.license(change);
                     guard_new_license(ledger, &mut transaction, terms.customer);
                 }
@@ -132,6 +149,27 @@ impl Run {
     }
 }
 
+/// What the payments of a license have bought. `new` is the one that joins them now.
+fn statements(
+    ledger: &Ledger,
+    license: LicenseId,
+    origin: Origin<'_>,
+    additions: &[Payment],
+    new: Option<&Payment>,
+) -> Vec<Statement> {
+    let mut statements = Vec::new();
+    if let Origin::Purchase(purchase) = origin {
+        let present = ledger.license(license).map(|license| ledger.statements(license));
+        let sale = origin.sale(if purchase.is_valid() { ENDLESS } else { At::default() });
+        let is_new = new.is_some_and(|new| new.id == purchase.id);
+        statements.push(Statement::Payment(owned::payment(purchase)));
+        statements.push(sold::of_sale(present.as_ref(), sale, is_new));
+    }
+    statements.push(Statement::Purchases(owned::purchases(ledger, origin, additions)));
+    statements.extend(new.and_then(|new| new.order.from_plan).map(Statement::UpgradedFrom));
+    statements
+}
+
 /// Returns the time of the fetch, or that of the license's latest payment if it is later. Stripe's clock can be ahead
 /// of the cluster's.
 fn after_known_payments(ledger: &Ledger, payment: &Payment) -> At {
@@ -192,13 +230,13 @@ fn set_base(ledger: &Ledger, sale: &mut Sale, payment: &Payment) {
             .filter(|it| it.order.builds_on.is_none());
         let is_moved = first.any(|it| it.order.plan_before() != license.plan);
         let base = Base {
-            plan: license.plan,
-            seats: seats_of(ledger, license),
+            plan: Some(license.plan),
+            seats: Some(seats_of(ledger, license)),
             packs,
             updates_until: ledger.dates(license.id).updates_until,
             replaced: is_moved.then_some(sale.additions.len()),
         };
-        (sale.base, sale.plan, sale.seats) = (Some(base), Some(base.plan), Some(base.seats));
+        (sale.base, sale.plan, sale.seats) = (Some(base), base.plan, base.seats);
         (sale.end, sale.updates_until) = (Some(ENDLESS), base.updates_until);
     }
 }

@@ -2,6 +2,9 @@
 //!
 //! A cluster uses them until its upgrade from 0.5.0 is finished, so they must not change. Release 0.7.0 deletes them.
 
+mod shop;
+pub(crate) mod terms;
+
 use ledger::catalogue::{License, LicenseStatus};
 use ledger::command::Command;
 use ledger::document::{LicenseAction, LicenseChange};

@@ -1,0 +1,189 @@
+//! Adopts the licenses that were sold before cluster version 6.
+//!
+//! Their documents have copies of the values that billing or a shop last wrote. One transaction states these values as
+//! the license's sale, and removes the copies. The license stays as it is. A writer adopts its license before it states
+//! anything else, and a worker adopts all others.
+
+use std::time::Duration;
+
+use futures::future::join_all;
+use ledger::Ledger;
+use ledger::catalogue::LicenseStatus;
+use ledger::id::{CustomerId, LicenseId};
+use ledger::outcome::Rejection;
+use ledger::sale::{self, Adoption, PaidFor, StateLicense, Statement};
+use ledger::time::At;
+use ledger::version::Feature;
+use tokio::task::coop::consume_budget;
+use tokio::time::sleep;
+use usher_node::documents::{self, CommitError, Transaction, works_here};
+use usher_node::keyed_hash::LookupKey;
+
+use crate::elsewhere;
+use crate::one_time::owned::{self, Origin};
+use crate::one_time::payment::Payment;
+use crate::record::{Record, Sale};
+use crate::sold;
+use crate::sync::Billing;
+use crate::terms::ENDLESS;
+use crate::wanted::{Block, State};
+
+/// How many licenses are adopted together. The number is small, to leave space in the queue for seat calls.
+const AT_ONCE: usize = 64;
+
+const POLL_EVERY: Duration = Duration::from_secs(1);
+
+/// Runs as long as the server. Once this node leads a cluster of version 6, it adopts every license.
+pub async fn run(billing: Billing) {
+    loop {
+        sleep(POLL_EVERY).await;
+        let is_due = works_here(&billing.cluster) && billing.cluster.ledger(is_possible);
+        if is_due
+            && billing.cluster.barrier().await.is_ok()
+            && let Ok(count) = adopt_all(&billing).await
+        {
+            if count > 0 {
+                tracing::info!(count, "adopted the licenses that an earlier release has sold");
+            }
+            return std::future::pending().await;
+        }
+    }
+}
+
+fn is_possible(ledger: &Ledger) -> bool {
+    ledger.supports(Feature::Sales) && ledger.site().is_none()
+}
+
+/// Returns the number of adoptions.
+async fn adopt_all(billing: &Billing) -> Result<usize, CommitError> {
+    let Billing { cluster, lookup, .. } = billing;
+    let sales = documents::each::<Sale>(cluster, None);
+    let count = commit_each(billing, sales, |ledger, sale| transaction(ledger, sale.value.license)).await?;
+    // A shop's record does not name its license. The reference of the sale's customer names both.
+    let has_shops = documents::each::<elsewhere::sale::Record>(cluster, None)
+        .next()
+        .is_some();
+    let next = |after: Option<CustomerId>| cluster.ledger(|ledger| Some(ledger.customers(after).next()?.id));
+    let customers = std::iter::successors(next(None).filter(|_| has_shops), |id| next(Some(*id)));
+    let of_shops = commit_each(billing, customers, |ledger, id| {
+        of_shop(ledger, lookup, ledger.customer(id)?.reference.as_deref()?)
+    });
+    Ok(count + of_shops.await?)
+}
+
+async fn commit_each<T>(
+    billing: &Billing,
+    items: impl Iterator<Item = T>,
+    adopt: impl Fn(&Ledger, T) -> Option<Transaction>,
+) -> Result<usize, CommitError> {
+    let (mut items, mut due, mut count) = (items.peekable(), Vec::new(), 0);
+    while let Some(item) = items.next() {
+        due.extend(billing.cluster.ledger(|ledger| adopt(ledger, item)));
+        if due.len() == AT_ONCE || items.peek().is_none() {
+            for result in join_all(due.drain(..).map(|it| billing.commit(it))).await {
+                match result {
+                    Ok(()) => count += 1,
+                    // The license's writer has adopted it meanwhile.
+                    Err(CommitError::Rejected(Rejection::DocumentChanged)) => {}
+                    Err(CommitError::Rejected(why)) => tracing::error!(%why, "could not adopt a sold license"),
+                    Err(other) => return Err(other),
+                }
+            }
+        }
+        consume_budget().await;
+    }
+    Ok(count)
+}
+
+/// The transaction that adopts a license of a subscription or of one-time payments, if that is still to be done.
+pub fn transaction(ledger: &Ledger, license: LicenseId) -> Option<Transaction> {
+    let mut stored = Sale::of(ledger, license).filter(|it| it.value.has_copies() && is_possible(ledger))?;
+    let mut transaction = stating(ledger, license, Vec::from_iter(adoption(ledger, license)));
+    stored.value.forget_copies();
+    transaction.update(&stored);
+    Some(transaction)
+}
+
+/// Like [`transaction`], for the sale of another shop. Purchases in the portal are adopted first.
+pub fn of_shop(ledger: &Ledger, lookup: &LookupKey, name: &str) -> Option<Transaction> {
+    let mut stored = elsewhere::sale::Record::of(ledger, name).filter(|_| is_possible(ledger))?;
+    let license = ledger.license(elsewhere::sale::license_id(lookup, name))?;
+    if let Some(first) = transaction(ledger, license.id) {
+        return Some(first);
+    }
+    let record = &mut stored.value;
+    let (terms, from) = (record.terms.take()?, record.periods_from.take());
+    let sale = sale::Sale {
+        is_returned: record.has_ended,
+        ..terms.sale(ledger, license.starts_at)
+    };
+    (record.end, record.has_default_updates) = (Some(sale.grace_until), terms.updates_until.is_none());
+    let adoption = Adoption {
+        sale,
+        purchases: None,
+        payment: from.map(elsewhere::sale::payment_from),
+        bought_at: from,
+        updates_given: None,
+        suspended: None,
+    };
+    let mut statements = vec![Statement::Adopt(Box::new(adoption))];
+    statements.extend(record.late.take().map(Statement::Late));
+    statements.retain(|_| elsewhere::sale::follows(ledger, license));
+    let mut transaction = stating(ledger, license.id, statements);
+    transaction.update(&stored);
+    Some(transaction)
+}
+
+fn stating(ledger: &Ledger, id: LicenseId, statements: Vec<Statement>) -> Transaction {
+    let mut transaction = Transaction::default();
+    let stands = (ledger.license(id)).is_some_and(|it| !matches!(it.status, LicenseStatus::Revoked { .. }));
+    if stands && !statements.is_empty() {
+        transaction.license(StateLicense::new(id, None, statements).into());
+    }
+    transaction
+}
+
+/// The statement that adopts a license from the copies in its sale; `None` if it has none.
+pub(crate) fn adoption(ledger: &Ledger, id: LicenseId) -> Option<Statement> {
+    let (stored, license) = (Sale::of(ledger, id)?.value, ledger.license(id)?);
+    let (plan, seats) = stored.plan.zip(stored.seats)?;
+    let end = stored.end.or(license.expires_at).unwrap_or(ENDLESS);
+    let (sale, purchases, payment, bought_at) = if let Some(record) = Record::of_license(ledger, id) {
+        let (payment, bought_at) = payments_of(&record);
+        (
+            sold::of_subscription(&record, plan, seats, end),
+            None,
+            payment,
+            bought_at,
+        )
+    } else {
+        let purchase = Payment::of_license(ledger, id);
+        let origin = Origin::of(ledger, purchase.as_ref(), license.customer, &stored)?;
+        let purchases = owned::purchases(ledger, origin, &Payment::added_to(ledger, &stored));
+        let payment = purchase.as_ref().map(owned::payment);
+        (origin.sale(end), Some(purchases), payment, payment.map(|it| it.from))
+    };
+    Some(Statement::Adopt(Box::new(Adoption {
+        sale,
+        purchases,
+        payment,
+        bought_at,
+        updates_given: stored.updates_given,
+        suspended: stored.block.and_then(Block::cause),
+    })))
+}
+
+/// The last payment of a subscription, and the time of its purchase if that is paid.
+fn payments_of(record: &Record) -> (Option<sale::Payment>, Option<At>) {
+    let state = record.standing.state;
+    // With a coupon, a subscription can run without any revenue.
+    let is_bought = record.has_paid || (state == State::Active && record.first_payment_at.is_none());
+    let is_trial = state == State::Trial || !is_bought;
+    // The record does not have the payment's start. This time is after it, and before that of any later payment.
+    let payment = |until: At| sale::Payment {
+        paid_for: if is_trial { PaidFor::Trial } else { PaidFor::Date },
+        from: record.checked_at.min(At::from_ms(until.ms().saturating_sub(1))),
+        until,
+    };
+    (record.paid_until.map(payment), is_bought.then_some(record.created))
+}
