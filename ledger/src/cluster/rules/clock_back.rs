@@ -55,6 +55,7 @@ impl Ledger {
         self.set_activations_back(back);
         self.set_access_back(back);
         self.set_history_back(to);
+        self.sales.set_back(back.from, to);
         self.set_meters_back(to);
         self.clock_lag.remove(());
         self.return_granted_additions();

@@ -33,6 +33,7 @@ impl Ledger {
         let Some(lag) = self.clock_lag().filter(|_| step > ClockLag::PAUSE_MAX) else {
             return;
         };
+        self.sales.forget_last_changes();
         let rows = self.activations.rows.iter();
         let trials = rows.filter(|row| row.activated_at >= lag.since && row.trial_ends_at.is_some());
         for mut row in trials.cloned().collect::<Vec<_>>() {

@@ -11,6 +11,7 @@ use crate::id::{LicenseId, MeterId, PlanId};
 use crate::ledger::Ledger;
 use crate::meter::{AMOUNT_MAX, Meter, MeterAccount, MeterEvent, Period, PeriodUse};
 use crate::time::At;
+use crate::version::Feature;
 
 /// An account with the terms that apply to it now. A command changes this copy, and then stores it.
 #[derive(Debug, Clone)]
@@ -54,7 +55,9 @@ impl Ledger {
         if account.period_no == 0 {
             (account.period_no, account.from) = (1, from.min(at));
         }
-        let waits_until = meter.and_then(|meter| self.waits_until(license, meter, until));
+        // A period without use does not wait, because the next one has no more allowance than is left of it.
+        let may_wait = until <= at && (account.used != PeriodUse::default() || !self.supports(Feature::Sales));
+        let waits_until = (meter.filter(|_| may_wait)).and_then(|meter| self.waits_until(license, meter, until));
         if let Some(end) = waits_until.filter(|end| (until..*end).contains(&at)) {
             // The time stays within the old period, so that a renewal ends that period.
             (account.until, account.changed_at) = (end, At::from_ms(until.ms() - 1));

@@ -7,8 +7,7 @@ use crate::meter::Period;
 use crate::outcome::Rejection;
 use crate::reject::not_allowed;
 use crate::sale::{
-    Adoption, Cause, Gifts, GivenUpdates, PaidFor, Payment, Purchases, Sale, Seller, Sold, Statement, Statements,
-    Suspension,
+    Adoption, Cause, GivenUpdates, PaidFor, Payment, Purchases, Sale, Seller, Sold, Statement, Statements, Suspension,
 };
 use crate::time::{At, Span};
 use crate::validate::{self, invalid};
@@ -79,15 +78,11 @@ impl Statements {
         if sale.seller == Seller::Staff {
             return Err(not_allowed("staff set the values of a license one by one"));
         }
-        self.replace_sale(sale, context);
-        self.purchases = None;
-        self.change_gifts(|gifts| {
-            *gifts = Gifts {
-                days: gifts.days,
-                late: gifts.late,
-                ..Gifts::default()
-            }
-        });
+        if !self.has_sale(sale) {
+            self.replace_sale(sale, true, context);
+            self.purchases = None;
+            self.change_gifts(|gifts| (gifts.plan, gifts.seats, gifts.updates) = (None, None, None));
+        }
         self.periods.follow(sale, context.now);
         Ok(())
     }
@@ -96,30 +91,29 @@ impl Statements {
         if sale.seller != self.sale.seller || sale.seller == Seller::Staff {
             return Err(not_allowed("the license has another seller"));
         }
-        // Given days are counted again only if their start can change, so that a repetition changes nothing.
-        let unchanged = Sale {
-            seats: sale.seats,
-            ..self.sale
-        };
-        self.change_sold(context, |it| {
-            if sale == unchanged {
-                it.sale = sale;
-            } else {
-                it.replace_sale(sale, context);
-            }
-        });
+        if !self.has_sale(sale) {
+            self.change_sold(context, |it| it.replace_sale(sale, false, context));
+        }
         self.periods.follow(sale, context.now);
         Ok(())
     }
 
+    /// Whether a seller only repeats its sale. Further purchases may have turned the seats of its plan into a number.
+    fn has_sale(&self, sale: Sale) -> bool {
+        let seats = sale.seats.or(self.sale.seats.filter(|_| self.adds_seats()));
+        Sale { seats, ..sale } == self.sale
+    }
+
+    /// Whether further purchases need a number of seats to add to. An upgrade says itself how many seats it adds.
+    fn adds_seats(&self) -> bool {
+        (self.purchases.as_deref()).is_some_and(|it| it.seats > 0 || it.plan.is_some())
+    }
+
     /// Replaces the base sale, and keeps what is left of the time that staff gave.
-    fn replace_sale(
-        &mut self,
-        sale: Sale,
-        Context {
+    fn replace_sale(&mut self, sale: Sale, is_new: bool, context: Context<'_>) {
+        let Context {
             now, starts_at, origin, ..
-        }: Context<'_>,
-    ) {
+        } = context;
         let (before, days_left) = (self.sale, self.days_left(now));
         // Another shop can state an end in the past. Billing never backdates one.
         let is_exact = origin.is_none() || (sale.seller == Seller::Shop && self.gifts().days == Span::default());
@@ -131,7 +125,7 @@ impl Statements {
             gifts.days = if is_returned { Span::default() } else { days_left };
             gifts
                 .end
-                .take_if(|_| is_returned || sale.paid_until != before.paid_until);
+                .take_if(|_| is_new || is_returned || sale.paid_until != before.paid_until);
             gifts.plan.take_if(|_| sale.plan != before.plan);
             // Billing has its own grace.
             if sale.seller != Seller::Shop && sale.grace_until != before.grace_until {
@@ -153,8 +147,7 @@ impl Statements {
         let count = |it: Sold| it.seats.unwrap_or_else(|| seats_of(it.plan));
         let (before, had, base_updates) = (self.sold(), count(self.given()), self.sale.updates_until);
         change(self);
-        // Added seats need a number to add to, and an upgrade says itself how many seats it adds.
-        if (self.purchases.as_deref()).is_some_and(|it| it.seats > 0 || it.plan.is_some()) {
+        if self.adds_seats() {
             self.sale.seats.get_or_insert(seats_of(self.sale.plan));
         }
         let (sale, after) = (self.sale, self.sold());

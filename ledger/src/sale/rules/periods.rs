@@ -5,35 +5,39 @@ use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::meter::rules::period::Drafts;
 
-/// The periods that a change ends, with the terms from before it; `None` if the change leaves all periods alone.
-pub(super) type Ended = Option<Vec<Drafts>>;
+/// A license's open periods with the terms from before a change. It is empty if the change cannot affect them.
+#[derive(Default)]
+pub(super) struct OpenPeriods {
+    ended: Vec<Drafts>,
+    continued: Vec<Drafts>,
+}
 
 impl Ledger {
-    pub(super) fn periods_before(
-        &self,
-        Change {
-            license, before, after, ..
-        }: &Change,
-    ) -> Ended {
-        let (old, new) = (&before.periods.starts, &after.periods.starts);
-        if old == new && before.paid_time() == after.paid_time() {
-            return None;
+    pub(super) fn periods_before(&self, change: &Change) -> OpenPeriods {
+        let (old, new) = (&change.before.periods.starts, &change.after.periods.starts);
+        if old == new && change.before.paid_time() == change.after.paid_time() {
+            return OpenPeriods::default();
         }
-        let mut periods = self.drafts_now(license.id);
-        periods.retain(|(open, _)| {
-            let mut added = new
-                .iter()
-                .filter(|start| !old.contains(start) && start.0 != self.origin_of(license));
-            added.any(|&(start, of)| of == open.account.period && open.account.from < start && start <= self.meta.at)
+        let origin = self.origin_of(&change.license);
+        let (ended, continued) = (self.drafts_now(change.license.id).into_iter()).partition(|(open, earlier)| {
+            let mut added = new.iter().filter(|start| !old.contains(start) && start.0 != origin);
+            let ends_it =
+                |&(start, of): &_| of == open.account.period && open.account.from < start && start <= self.meta.at;
+            earlier.is_some() || added.any(ends_it)
         });
-        Some(periods)
+        OpenPeriods { ended, continued }
     }
 
     /// Closes the ended periods, and stores the new ends of the others.
-    pub(super) fn continue_periods(&mut self, license: LicenseId, ended: Ended) {
-        if let Some(ended) = ended {
-            self.restart_periods(ended);
-            self.update_periods(license);
+    pub(super) fn continue_periods(&mut self, license: LicenseId, OpenPeriods { ended, continued }: OpenPeriods) {
+        if ended.is_empty() && continued.is_empty() {
+            return;
         }
+        self.restart_periods(ended);
+        // These have lasted until now, so only a later reset of the new calendar ends them.
+        for (open, _) in continued {
+            self.meters.put_account(open.account);
+        }
+        self.update_periods(license);
     }
 }

@@ -16,12 +16,8 @@ impl Ledger {
         let mut statements = stored.unwrap_or_else(|| self.statements_of_row(license, dates));
         // A first use, a clock's correction and a site's grant change the row itself, so it has what staff keep.
         let present = Sale::of_row(license, dates);
-        if statements.is_only_staffs() || self.site().is_some() {
-            statements = Statements {
-                suspensions: statements.suspensions,
-                periods: statements.periods,
-                ..Statements::new(present)
-            };
+        if statements.is_only_staffs() {
+            (statements.sale, statements.given) = (present, None);
             statements.change_gifts(|gifts| gifts.late = dates.late);
         } else if statements.sale.seller == Seller::Staff {
             (statements.sale.paid_until, statements.sale.grace_until) = (present.paid_until, present.grace_until);
@@ -71,7 +67,7 @@ impl Ledger {
 
     pub(crate) fn paid_time(&self, license: &License) -> PaidTime {
         let stored = self.sales.stored(license.id);
-        match stored.filter(|it| it.sale.seller != Seller::Staff && self.site().is_none()) {
+        match stored.filter(|it| it.sale.seller != Seller::Staff) {
             Some(statements) => statements.paid_time(),
             None => PaidTime {
                 paid_until: license.expires_at.unwrap_or(At::MAX),

@@ -1,5 +1,6 @@
 //! Applies statements to a license: computes its terms, stores both, and begins the periods that they start.
 
+use super::periods::OpenPeriods;
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
 use crate::catalogue::{
@@ -159,10 +160,11 @@ impl Ledger {
     ) -> Result<Outcome, Rejection> {
         effects.iter().try_for_each(|effect| self.check_grant(effect))?;
         if effects.is_empty() {
-            let (id, version) = (change.license.id, change.license.version);
-            let periods = self.periods_before(&change);
-            self.store_statements(id, change.after);
-            self.continue_periods(id, periods);
+            let version = change.license.version;
+            if change.before != change.after {
+                let periods = self.periods_before(&change);
+                self.store_change(change, periods);
+            }
             return Ok(Outcome::Changed { version });
         }
         let outcome = self.write(actor, change, last)?;
@@ -179,26 +181,51 @@ impl Ledger {
         }
         // This is the last step that can be rejected.
         let outcome = self.write_license(actor, &change.put)?;
-        let mut row = self.catalogue.known_terms(id).license.clone();
-        if matches!(change.put.license, Write::Update(_)) {
-            row.expires_at = terms.expires_at;
+        let stored = self.catalogue.known_terms(id).license;
+        let expires_at = match change.put.license {
+            Write::Create(_) => stored.expires_at,
+            Write::Update(_) => terms.expires_at,
+        };
+        if (expires_at, &terms.status) != (stored.expires_at, &stored.status) {
+            let mut row = stored.clone();
+            (row.expires_at, row.status) = (expires_at, terms.status);
+            self.catalogue.put_license(row);
+            self.sessions.move_license_end(id, self.catalogue.license_end(id));
         }
-        row.status = terms.status;
-        self.catalogue.put_license(row);
-        let mut dates = self.catalogue.own_dates(id);
-        dates.term = change.term.map(|term| dates.term.unwrap_or(term));
-        let mut settings = vec![LicenseSetting::Dates(dates)];
-        // What was sold replaces the updates that wait for the first use.
-        if !change.after.is_only_staffs() && self.is_unused(id) {
-            settings.push(LicenseSetting::FirstUse(Some(FirstUse::Waiting { updates: None })));
-        }
-        self.change_license_settings(id, &settings);
-        self.store_statements(id, change.after);
-        self.continue_periods(id, periods);
+        self.store_change(change, periods);
         if let Some(last) = last {
             self.sales.put_last_change(last);
         }
         Ok(outcome)
+    }
+
+    /// Stores all of a change but the license's row.
+    fn store_change(&mut self, change: Change, periods: OpenPeriods) {
+        let id = change.license.id;
+        let mut dates = self.catalogue.own_dates(id);
+        if dates.term.is_some() != change.term.is_some() {
+            dates.term = change.term;
+            self.put_dates(id, dates);
+        }
+        // What was sold replaces the updates that wait for the first use.
+        if !change.after.is_only_staffs() && self.is_unused(id) {
+            let waiting = Some(FirstUse::Waiting { updates: None });
+            self.change_license_settings(id, &[LicenseSetting::FirstUse(waiting)]);
+        }
+        self.store_statements(id, change.after);
+        self.continue_periods(id, periods);
+    }
+
+    /// Before a grant changes a license: its present values become a sale by staff, which the grant can override.
+    pub(crate) fn forget_sale(&mut self, license: &License) {
+        self.sales.last_changes.remove(license.id);
+        if let Some(stored) = self.sales.stored(license.id).cloned() {
+            let mut statements = Statements::new(Sale::of_row(license, Dates::default()));
+            (statements.suspensions, statements.periods) = (stored.suspensions, stored.periods);
+            (statements.suspensions).retain(|it| !(it.cause == Cause::NotGranted && it.is_overridden));
+            let license = license.id;
+            self.sales.statements.put(StatementsOfLicense { license, statements });
+        }
     }
 
     /// Stores a license's statements, unless its row and its dates already say the same.

@@ -134,7 +134,11 @@ impl Periods {
         {
             self.is_bought &= period != Period::Never;
         }
-        self.last.take_if(|last| is_void(last.from));
+        // What remains of a forgotten payment is the paid time before it.
+        if self.last.take_if(|last| is_void(last.from)).is_some() && self.is_bought {
+            let (paid_for, from, until) = (PaidFor::Date, At::default(), sale.paid_until);
+            self.last = Some(Payment { paid_for, from, until });
+        }
         if let Some(last) = &mut self.last {
             last.until = last.until.min(sale.paid_until);
         }

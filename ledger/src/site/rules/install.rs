@@ -107,6 +107,7 @@ impl Ledger {
         }
         let licenses: Vec<License> = self.licenses(None).cloned().collect();
         for license in licenses {
+            self.forget_sale(&license);
             let former = old.as_ref().and_then(|old| old.allotment_of(license.id));
             if former.is_none() || is_revoked(&license) || !self.supports(Feature::WholeGrants) {
                 self.run_for_grant(&Command::EndExtraSeats { license: license.id });
