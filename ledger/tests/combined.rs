@@ -14,13 +14,16 @@ use proptest::prelude::*;
 use crate::random::{Caller, Run, START, apply_checked, config, meters, proposal, run};
 use crate::{examples, reach};
 
-/// Applies a run, checks every invariant, and returns the names of the commands that were accepted.
-fn check(run: Run) -> BTreeSet<&'static str> {
+/// Applies a run, checks every invariant, and returns the names of the commands and statements that were accepted.
+fn check(run: Run) -> BTreeSet<String> {
     let (mut ledger, mut caller, mut accepted) = (Ledger::new(), Caller::new(), BTreeSet::new());
     let mut apply = |ledger: &mut Ledger, at, proposal: Proposal| {
         let applied = apply_checked(ledger, at, &proposal);
         if !matches!(applied.outcome, Outcome::Rejected(_)) {
-            accepted.insert(proposal.command.name());
+            accepted.insert(proposal.command.name().to_owned());
+            if let Command::StateLicense(state) = &proposal.command {
+                accepted.extend(state.statements.iter().map(examples::variant_name));
+            }
         }
         applied
     };
@@ -66,15 +69,19 @@ proptest! {
 /// The examples contain every command; the tests in `frozen` ensure that.
 #[test]
 fn the_generator_makes_every_command() {
-    let mut missing: Vec<_> = examples::commands().iter().map(|(_, command)| command.name()).collect();
-    let of_meters = examples::meters::commands().map(|command| command.name());
+    let mut missing: Vec<_> = examples::commands()
+        .iter()
+        .map(|(_, command)| command.name().to_owned())
+        .collect();
+    missing.extend(examples::sales::statements().iter().map(examples::variant_name));
+    let of_meters = examples::meters::commands().map(|command| command.name().to_owned());
     reach::all(&meters::run(200..201), |run| {
         let accepted = check(run);
         missing.retain(|name| !accepted.contains(name));
         missing
             .iter()
             .filter(|name| of_meters.contains(name))
-            .copied()
+            .cloned()
             .collect()
     });
     reach::all(&run(200..201), |run| {
@@ -93,7 +100,8 @@ fn a_command_needs_the_version_of_the_release_that_added_it() {
             51..60 => ClusterVersion::V2,
             60..79 => ClusterVersion::V3,
             79..88 => ClusterVersion::V4,
-            _ => ClusterVersion::V5,
+            88..92 => ClusterVersion::V5,
+            _ => ClusterVersion::V6,
         };
         assert_eq!(command.since(), added, "{}", command.name());
     }

@@ -13,7 +13,7 @@ use crate::world::LICENSE;
 
 /// A request whose refusal states the length of its reason.
 fn too_long(length: usize) -> Entry {
-    let command = Command::SuspendLicense {
+    let command = Command::RevokeLicense {
         license: LICENSE,
         reason: "x".repeat(length).into(),
     };

@@ -8,6 +8,7 @@ use ledger::actor::Actor;
 use ledger::audit::{AuditEvent, AuditLeaf, AuditRecord};
 use ledger::catalogue::{License, LicenseStatus, OfflineMode, PlanSetting, PlanSettings};
 use ledger::command::{Command, Entry, Proposal};
+use ledger::document::LicenseChange;
 use ledger::outcome::{Outcome, Rejection};
 use ledger::row::Table;
 use ledger::sharing::{Counting, Effect, Turn, UnitChange};
@@ -195,6 +196,17 @@ fn whole_results(ledger: &mut Ledger, at: At, proposal: Proposal) -> (Outcome, V
     (outcome, ledger.take_changes().audit.into_iter().map(shown).collect())
 }
 
+/// Whether version 6 has other rules for this command. At a site, a grant can suspend a pool beside its staff.
+fn follows_statements(ledger: &Ledger, command: &Command) -> bool {
+    let suspends = matches!(
+        command,
+        Command::SuspendLicense { .. } | Command::ReinstateLicense { .. }
+    );
+    (suspends && ledger.site().is_some())
+        || matches!(command, Command::RenewLicense { .. })
+        || matches!(command, Command::WriteDocuments(write) if matches!(write.license, Some(LicenseChange::Act { .. })))
+}
+
 proptest! {
     #![proptest_config(config(32))]
 
@@ -210,6 +222,15 @@ proptest! {
         }
         for event in run.events {
             for (at, asked) in caller.proposals(event, &old).into_iter().take(30) {
+                if follows_statements(&old, &asked.command) {
+                    continue;
+                }
+                // A grant also excludes a license that is suspended already.
+                if matches!(asked.command.clone().into_current_shape(), Command::PutGrant(_))
+                    && old.licenses(None).any(|it| matches!(it.status, LicenseStatus::Suspended { .. }))
+                {
+                    return Ok(());
+                }
                 let current = Proposal { command: asked.command.clone().into_current_shape(), ..asked.clone() };
                 let expected = whole_results(&mut old, at, asked.clone());
                 prop_assert_eq!(&whole_results(&mut new, at, current), &expected, "to {:?}", asked);

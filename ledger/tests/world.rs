@@ -62,12 +62,16 @@ pub(crate) fn units(names: &[String], amount: u32) -> Vec<PlanSetting> {
 
 impl World {
     pub(crate) fn new(terms: PlanTerms, settings: &[PlanSetting]) -> Self {
+        Self::at_version(ClusterVersion::NEWEST, terms, settings)
+    }
+
+    pub(crate) fn at_version(version: ClusterVersion, terms: PlanTerms, settings: &[PlanSetting]) -> Self {
         let mut world = Self {
             ledger: Ledger::new(),
             at: START,
             is_checked: false,
         };
-        let start = [cluster::found(), cluster::raise(ClusterVersion::NEWEST.get())];
+        let start = [cluster::found(), cluster::raise(version.get())];
         let token = Command::IssueApiToken {
             id: ADMIN_TOKEN,
             name: "admin".into(),

@@ -11,6 +11,7 @@ use crate::invariants::broken::{Verdict, require};
 use crate::invariants::step::Step;
 use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
+use crate::sale::invariants::license_command;
 use crate::seat::SeatRequest;
 use crate::seat::invariants::seats::seats_now;
 use crate::time::{At, SessionTime, Span};
@@ -98,7 +99,7 @@ pub(crate) fn permit_keeps_its_seat(step: Step<'_>) -> Verdict {
 
 fn may_end(step: Step<'_>, row: &Activation) -> bool {
     let (after, license) = (step.after, row.license);
-    match (&step.proposal.command, &step.applied.outcome) {
+    match (&license_command(&step.proposal.command), &step.applied.outcome) {
         _ if was_closed(step, row) => true,
         (Command::CheckPermit(check), Outcome::Rejected(Rejection::LicenseRevoked { .. })) => {
             let is_own = row.hardware.is_same(&check.hardware) || row.no == check.presented.activation;
@@ -116,6 +117,8 @@ fn may_end(step: Step<'_>, row: &Activation) -> bool {
             Command::UpdateLicense(_)
             | Command::SetLicense(_)
             | Command::PutLicense(_)
+            | Command::StateLicense(_)
+            | Command::UndoChange { .. }
             | Command::PutGrant(_)
             | Command::InstallGrant(_)
             | Command::InstallGrantWith(_)

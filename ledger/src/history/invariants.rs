@@ -11,6 +11,7 @@ use crate::invariants::step::{Step, catalogue_changes};
 use crate::ledger::Ledger;
 use crate::meter::invariants as meters;
 use crate::outcome::{Outcome, Rejection};
+use crate::sale::invariants as sales;
 use crate::seat::rules::unconfirmed::USUAL_DELAY_MAX;
 use crate::seat::{EndCause, held_for};
 use crate::sharing::invariants::queue::{may_have_lost_its_ticket, tickets_left};
@@ -77,6 +78,8 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
         .count();
     let kept_from = after.kept_from();
     let dropped = |history: &History| kept_from.of(*history) != before.retention.kept_from.of(*history);
+    let stated = sales::leaves(step).filter(|_| !matches!(applied.outcome, Outcome::Rejected(_)));
+    let (stated, named) = stated.unzip();
     let said = match (&proposal.command, &applied.outcome) {
         (Command::Tick, Outcome::Done) => {
             // Extra seats and previous keys that expire are subtracted here, because their leaves are counted below.
@@ -102,7 +105,7 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
                 Some(LicenseChange::Put(put)) => put.settings.len(),
                 _ => 0,
             };
-            usize::from(write.license.is_some()) + settings + usize::from(write.note.is_some())
+            stated.unwrap_or(usize::from(write.license.is_some()) + settings) + usize::from(write.note.is_some())
         }
         // The session's user, or the loan, has a separate leaf. The units that the session is charged have another.
         (command, Outcome::Granted(allowance)) => {
@@ -132,7 +135,7 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
             | Command::Erase(_),
             _,
         ) => 0,
-        _ => 1,
+        _ => stated.unwrap_or(1),
     };
     let leaves = usize::try_from(after.audit_size() - before.audit_size).unwrap_or(usize::MAX);
     let expected = if step.is_remembered() {
@@ -151,9 +154,10 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
     // One extra leaf is allowed: the request's ticket can be refused while the license is settled, before the acquire
     // is granted.
     let (least, most) = unconfirmed(step);
+    let most = most + named.unwrap_or(0) + usize::from(may_have_lost_its_ticket(step));
     require(
         "AuditComplete",
-        (expected + least..=expected + most + usize::from(may_have_lost_its_ticket(step))).contains(&leaves),
+        (expected + least..=expected + most).contains(&leaves),
         || {
             format!(
                 "{leaves} leaves, not {expected}, for {:?} answered {:?}",

@@ -4,15 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::activation::{Activation, Turnover};
 use crate::answer::Answer;
-use crate::catalogue::{Dates, ExtraSeats, FirstUse, PreviousKey};
+use crate::catalogue::{Dates, ExtraSeats, FirstUse, License, PreviousKey};
 use crate::cluster::ClockLag;
 use crate::command::{Command, Proposal};
 use crate::history::Retention;
-use crate::id::{ActivationNo, CustomerId, HoldId, HolderKey, LicenseId, MeterId, RequestId, Seq, SessionNo};
+use crate::id::{ActivationNo, HoldId, HolderKey, LicenseId, MeterId, RequestId, Seq, SessionNo};
 use crate::ledger::Ledger;
 use crate::meter::{Hold, MeterAccount, TopUp};
 use crate::outcome::Applied;
 use crate::people::Person;
+use crate::sale::Suspension;
 use crate::seat::{Closing, Seats, Session, SessionComputer, SessionMachine, held_for};
 use crate::sharing::Tenure;
 use crate::sharing::invariants::count::Shares;
@@ -53,13 +54,13 @@ pub struct Before {
     pub(crate) ends: Vec<(LicenseId, At)>,
 }
 
-/// The dates and the kind of a license before a step.
-#[derive(Debug, Clone, Copy)]
+/// A license before a step.
+#[derive(Debug, Clone)]
 pub(crate) struct LicenseBefore {
-    pub(crate) expires_at: Option<At>,
+    pub(crate) row: License,
+    pub(crate) suspensions: Vec<Suspension>,
     pub(crate) dates: Dates,
     pub(crate) first_use: Option<FirstUse>,
-    pub(crate) customer: CustomerId,
     pub(crate) is_floating: bool,
     /// How long a session keeps its seat after a heartbeat.
     pub(crate) held_for: Span,
@@ -93,10 +94,10 @@ impl Before {
     pub fn of(ledger: &Ledger) -> Self {
         let licenses = ledger.licenses(None).map(|license| {
             let before = LicenseBefore {
-                expires_at: license.expires_at,
+                row: license.clone(),
+                suspensions: ledger.statements(license).suspensions,
                 dates: ledger.dates(license.id),
                 first_use: ledger.first_use(license.id),
-                customer: license.customer,
                 is_floating: ledger.activation_terms(license.plan).is_none(),
                 held_for: held_for(&ledger.catalogue.known_terms(license.id).plan.terms),
             };

@@ -22,6 +22,7 @@ mod types {
     pub(super) mod suspension;
 }
 
+pub(crate) mod invariants;
 pub(crate) mod state;
 
 pub(crate) mod rules {

@@ -52,6 +52,7 @@ pub(crate) fn license_changes() -> Vec<LicenseChange> {
     let set = LicenseChange::Set(super::activations::set_license());
     of_commands
         .chain([REINSTATE, set, LicenseChange::Put(super::lists::put_license())])
+        .chain([super::sales::state().into()])
         .collect()
 }
 

@@ -6,6 +6,7 @@ pub(crate) mod lists;
 mod loans;
 pub(crate) mod machines;
 pub(crate) mod meters;
+pub(crate) mod sales;
 pub(crate) mod sharing;
 mod site;
 
@@ -174,6 +175,7 @@ pub(crate) fn commands() -> Vec<(&'static str, Command)> {
         .chain(sharing::commands())
         .chain(lists::commands())
         .chain(meters::commands())
+        .chain(sales::commands())
         .map(|command| (command.name(), command))
         .collect()
 }

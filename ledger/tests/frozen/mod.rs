@@ -87,6 +87,11 @@ fn the_bytes_of_the_small_enums_are_frozen() {
     check_small("periods", examples::meters::periods());
     check_small("meter_changes", examples::meters::changes());
     check_small("meter_events", examples::meters::events());
+    check_small("statements", examples::sales::statements());
+    check_small("sellers", examples::sales::SELLERS.into());
+    check_small("paid_for", examples::sales::PAID_FOR.into());
+    check_small("given_updates", examples::sales::GIVEN_UPDATES.into());
+    check_small("causes", ledger::sale::Cause::ALL.into());
 }
 
 #[test]
@@ -104,6 +109,7 @@ fn the_bytes_of_rows_are_frozen() {
         examples::activations::rows().into(),
         examples::lists::rows().into(),
         examples::meters::rows().into(),
+        examples::sales::rows().into(),
     ]
     .concat();
     for table in Table::ALL {

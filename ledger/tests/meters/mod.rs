@@ -2,10 +2,9 @@
 
 mod changes;
 mod model;
-mod renewals;
-mod running_terms;
 mod scenarios;
 mod simulation;
+mod version_5;
 
 use ledger::Ledger;
 use ledger::actor::Actor;
@@ -18,6 +17,7 @@ use ledger::meter::{Balance, ChangeMeter, Meter, MeterChange, MeterEvent, OpenHo
 use ledger::outcome::{Outcome, Receipt, Rejection};
 use ledger::row::Row;
 use ledger::time::{At, Span};
+use ledger::version::ClusterVersion;
 use ledger::write::Write;
 
 use crate::random::plan_id;
@@ -62,7 +62,12 @@ pub(crate) const fn report(hold: HoldId, sequence: u64, total: u64, ceiling: u64
 impl World {
     /// The license has ten seats, and its sessions last for 30 days of session time.
     fn metered(meter: Meter) -> Self {
-        let world = Self::new(
+        Self::metered_at(ClusterVersion::NEWEST, meter)
+    }
+
+    fn metered_at(version: ClusterVersion, meter: Meter) -> Self {
+        let world = Self::at_version(
+            version,
             PlanTerms {
                 ttl: days(30),
                 ..terms(10)

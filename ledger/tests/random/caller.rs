@@ -88,6 +88,10 @@ impl Caller {
         let admin = Actor::Token(ApiTokenId::from_bytes(Default::default()));
         let operator = |command| match command {
             Command::LeaveQueue { ticket } if ticket.get() % 4 > 0 => proposal(admin, command),
+            // Only a change by staff can be undone.
+            Command::StateLicense(_) | Command::UndoChange { .. } if ledger.seq().get() % 4 > 0 => {
+                proposal(admin, command)
+            }
             _ => proposal(Actor::System, command),
         };
         match event {

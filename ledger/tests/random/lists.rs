@@ -15,7 +15,7 @@ use ledger::write::Write;
 use proptest::prelude::*;
 
 use super::dice::{Maker, Rolls};
-use super::{Event, PLANS, Run, activations, cluster, licenses, plan_id, sharing};
+use super::{Event, PLANS, Run, activations, cluster, licenses, plan_id, sales, sharing};
 
 /// The key that an acquire names.
 #[derive(Debug, Clone, Copy)]
@@ -29,6 +29,8 @@ pub(crate) enum Key {
 const UPGRADE: Maker = Maker(1, |dice| {
     cluster::raise(dice.one_of(4..=ClusterVersion::NEWEST.get()).unwrap_or(4))
 });
+
+const LAST_UPGRADE: Maker = Maker(1, |_| cluster::raise(ClusterVersion::NEWEST.get()));
 
 /// Changes a plan's kind of seat and its units together. Plans 2 and 3 mostly have no license.
 const BOTH_SETTINGS: Maker = Maker(1, |dice| {
@@ -100,7 +102,9 @@ pub(crate) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value 
         let Some(percent) = percent else { return run };
         let later = run.events.split_off(run.events.len() * percent / 100);
         run.events.push(Event::Other(UPGRADE, choices[0].1));
-        for (event, (choice, rolls)) in later.into_iter().zip(choices.into_iter().cycle()) {
+        for (event, (choice, mut rolls)) in later.into_iter().zip(choices.into_iter().cycle()) {
+            // The choices repeat, and their commands must not.
+            rolls.rotate_left(run.events.len() % 32);
             let maker = [
                 BOTH_SETTINGS,
                 OFFLINE_START,
@@ -113,8 +117,12 @@ pub(crate) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value 
                 cluster::EPOCH,
                 FOR_RESALE,
                 FOR_RESALE,
+                LAST_UPGRADE,
+                sales::UNDO,
+                sales::UNDO,
             ]
             .into_iter()
+            .chain([sales::STATE; 10])
             .nth(choice.into());
             run.events.extend(maker.map(|maker| Event::Other(maker, rolls)));
             run.events.push(match choice % 4 {

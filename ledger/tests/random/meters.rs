@@ -12,7 +12,7 @@ use ledger::write::Write;
 use proptest::prelude::*;
 
 use super::dice::{Dice, Maker, Rolls};
-use super::{Event, PLANS, Run, activations, cluster, commands, floating_run, plan_id};
+use super::{Event, PLANS, Run, activations, cluster, commands, floating_run, plan_id, sales};
 
 fn name(dice: &mut Dice<'_>) -> Arc<str> {
     if dice.one_in(8) { "tokens" } else { "pages" }.into()
@@ -133,7 +133,7 @@ pub(crate) fn run(events: Range<usize>) -> impl Strategy<Value = Run> {
     let halves = events.start.div_ceil(2)..events.end.div_ceil(2);
     let halves = halves.start..halves.end.max(halves.start + 1);
     let runs = prop_oneof![floating_run(halves.clone()), activations::run(halves)];
-    let own = prop::collection::vec(commands(&[METERS]), 61);
+    let own = prop::collection::vec(commands(&[METERS, &[sales::STATE, sales::STATE, sales::UNDO]]), 61);
     (runs, any::<[Rolls; 2]>(), own).prop_map(|(mut run, rolls, own)| {
         run.start.push(cluster::raise(ClusterVersion::NEWEST.get()));
         let plans = [

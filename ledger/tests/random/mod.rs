@@ -13,6 +13,7 @@ mod dice;
 pub(crate) mod licenses;
 pub(crate) mod lists;
 pub(crate) mod meters;
+mod sales;
 pub(crate) mod sharing;
 
 use std::ops::Range;

@@ -13,6 +13,7 @@ use ledger::document::{Collection, DocumentKey, DocumentWrite, WriteDocuments};
 use ledger::id::{DocumentId, HoldId, PlanId, RequestId, SecretHash};
 use ledger::meter::{ChangeMeter, Meter, MeterChange, OpenHold, Period, Spender};
 use ledger::row::Table;
+use ledger::sale::{StateLicense, Statement};
 use ledger::site::InstallGrant;
 use ledger::time::{Hour, Span};
 use ledger::write::Write;
@@ -167,6 +168,9 @@ fn the_random_commands_fill_every_table() {
     ]);
     business.acquire_as_system_user();
     use_meter(&mut business, 210);
+    // A new period needs a row of statements, and staff can undo it.
+    let state = StateLicense::new(license, None, vec![Statement::NewPeriod]);
+    business.apply(vec![(None, state.into())]);
     tables.extend(business.ledger.rows().map(|row| row.key().table()));
     let grant = InstallGrant {
         serial: 1,

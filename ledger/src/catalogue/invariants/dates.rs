@@ -118,7 +118,11 @@ pub(crate) fn term_starts_once(step: Step<'_>) -> Verdict {
             after.dates(*license),
             after.license(*license).and_then(|row| row.expires_at),
         );
-        let Some(term) = dates.term else { continue };
+        // An undo returns the term that an end has replaced.
+        let is_undone = was.dates.term.is_none() && matches!(step.proposal.command, Command::UndoChange { .. });
+        let Some(term) = dates.term.filter(|_| !is_undone) else {
+            continue;
+        };
         let is_signed = signed(step).iter().any(|one| one.license == *license);
         let holds = match (was.dates.term.map(|term| term.started_at), term.started_at) {
             (None, _) | (Some(Some(_)), None) => false,
@@ -132,7 +136,7 @@ pub(crate) fn term_starts_once(step: Step<'_>) -> Verdict {
             }
             (Some(Some(start)), Some(new_start)) => {
                 let by = step.caught_up(start);
-                let (start, old_end) = (start.after(by), was.expires_at.map(|end| end.after(by)));
+                let (start, old_end) = (start.after(by), was.row.expires_at.map(|end| end.after(by)));
                 if step.is_set_back_before(start) {
                     let remained = old_end.map(|end| end.after(was.dates.late).since(step.before.at.max(step.at)));
                     remained == Some(last_moment(after, *license).since(at))
@@ -172,7 +176,7 @@ pub(crate) fn first_use_once(step: Step<'_>) -> Verdict {
 /// RedeemedOnce: a license that has moved to another customer is not redeemable.
 pub(crate) fn redeemed_once(step: Step<'_>) -> Verdict {
     step.before.licenses.iter().try_for_each(|(license, was)| {
-        let holds = step.after.is_license_of(was.customer, *license) || !step.after.is_redeemable(*license);
+        let holds = step.after.is_license_of(was.row.customer, *license) || !step.after.is_redeemable(*license);
         require("RedeemedOnce", holds, || format!("{license} is still redeemable"))
     })
 }

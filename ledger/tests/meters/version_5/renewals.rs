@@ -2,15 +2,13 @@
 
 use ledger::catalogue::{Dates, LicenseSetting, PutLicense};
 use ledger::command::Command;
-use ledger::meter::Period::{Day, Month, Never, Year};
+use ledger::meter::Period::{Month, Never, Year};
 use ledger::meter::{Meter, MeterEvent, Period, PeriodStarts};
 use ledger::time::{At, Span};
 use ledger::write::Write;
-use proptest::prelude::*;
 
-use super::changes::to_plan;
-use super::{days, limited};
-use crate::random::{config, plan_id};
+use super::{days, limited, metered, to_plan};
+use crate::random::plan_id;
 use crate::world::{LICENSE, World};
 
 /// The 31st of January 2027, at ten.
@@ -76,7 +74,7 @@ fn the_last_days_of_a_license_begin_no_period_and_its_renewal_moves_none() {
         (Year, 0, 1),
         (Year, 50, 1),
     ] {
-        let mut world = World::metered(Meter {
+        let mut world = metered(Meter {
             overage,
             ..limited(500, period)
         });
@@ -98,7 +96,7 @@ fn the_last_days_of_a_license_begin_no_period_and_its_renewal_moves_none() {
 
 #[test]
 fn months_from_the_31st_stay_with_a_first_yearly_allowance() {
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     world.pass_until(JANUARY_31);
     world.set(LicenseSetting::PeriodsFrom(Some(JANUARY_31)));
     let yearly = world.add_plan(limited(6_000, Year));
@@ -114,7 +112,7 @@ fn months_from_the_31st_stay_with_a_first_yearly_allowance() {
 fn a_late_renewal_gives_the_allowances_of_its_own_term() {
     for (period, allowances) in [(Year, 1), (Month, 12), (Never, 0)] {
         for (late, is_by_duration) in [(5, true), (70, true), (70, false)] {
-            let mut world = World::metered(limited(500, period));
+            let mut world = metered(limited(500, period));
             let end = reset(Year, world.balance().from, 1);
             world.end_at(end);
             world.spend_all_until(end);
@@ -133,7 +131,7 @@ fn a_late_renewal_gives_the_allowances_of_its_own_term() {
 #[test]
 fn a_late_renewal_that_keeps_the_anniversary_or_is_short_moves_no_period() {
     for (period, is_short) in [(Year, false), (Month, false), (Month, true)] {
-        let mut world = World::metered(limited(500, period));
+        let mut world = metered(limited(500, period));
         let first = world.balance().from;
         world.end_at(reset(Year, first, 1));
         world.pass(days(365 + 20));
@@ -149,7 +147,7 @@ fn a_late_renewal_that_keeps_the_anniversary_or_is_short_moves_no_period() {
 
 #[test]
 fn what_a_late_period_has_used_counts_against_its_renewal() {
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     let mut end = reset(Month, world.at, 1);
     world.end_at(end);
     let mut spent = 0;
@@ -165,7 +163,7 @@ fn what_a_late_period_has_used_counts_against_its_renewal() {
 
 #[test]
 fn a_renewal_after_the_late_period_has_its_own_allowance() {
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     let end = reset(Month, world.at, 1);
     world.end_at(end);
     world.set_late(days(7));
@@ -177,7 +175,7 @@ fn a_renewal_after_the_late_period_has_its_own_allowance() {
 
 #[test]
 fn the_use_of_a_very_short_trial_is_no_advance() {
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     world.end_at(world.at.after(days(2)));
     world.set_late(days(14));
     world.spend_all_until(world.at.after(days(1)));
@@ -189,7 +187,7 @@ fn the_use_of_a_very_short_trial_is_no_advance() {
 #[test]
 fn a_new_start_of_months_ends_only_a_month_that_began_before_it() {
     for (period, days_ago, used) in [(Month, 1, 0), (Month, 20, 100), (Year, 1, 100), (Never, 1, 100)] {
-        let mut world = World::metered(limited(500, period));
+        let mut world = metered(limited(500, period));
         world.pass(days(40));
         let (seat, start) = (world.seat(1), At::from_ms(world.at.ms() - days(days_ago).ms()));
         world.spend(seat, 100).unwrap();
@@ -206,7 +204,7 @@ fn a_new_start_of_months_ends_only_a_month_that_began_before_it() {
 #[test]
 fn an_early_renewal_ends_the_period_with_the_term() {
     for (period, is_cancelled) in [(Month, false), (Year, false), (Never, false), (Year, true)] {
-        let mut world = World::metered(limited(500, period));
+        let mut world = metered(limited(500, period));
         let (seat, usual) = (world.seat(1), world.balance().until);
         let term_end = world.at.after(days(20));
         world.spend(seat, 400).unwrap();
@@ -229,7 +227,7 @@ fn an_early_renewal_ends_the_period_with_the_term() {
 
 #[test]
 fn the_yearly_allowance_of_an_early_renewal_waits_for_its_payment() {
-    let mut world = World::metered(limited(500, Year));
+    let mut world = metered(limited(500, Year));
     let (seat, term_end) = (world.seat(1), world.at.after(days(20)));
     world.spend(seat, 400).unwrap();
     world.end_at(term_end.after(days(7)));
@@ -244,7 +242,7 @@ fn the_yearly_allowance_of_an_early_renewal_waits_for_its_payment() {
 #[test]
 fn an_early_renewal_gives_the_last_days_of_the_term_no_allowance() {
     for (period, overhang) in [(Month, 1), (Year, 1), (Year, 20)] {
-        let mut world = World::metered(limited(500, period));
+        let mut world = metered(limited(500, period));
         let term_end = world.balance().until.unwrap().after(days(overhang));
         world.end_at(term_end.after(days(15)));
         world.set(LicenseSetting::NextPeriodsFrom(Some(term_end)));
@@ -256,7 +254,7 @@ fn an_early_renewal_gives_the_last_days_of_the_term_no_allowance() {
 #[test]
 fn a_late_renewal_by_a_month_refills_only_the_monthly_meter() {
     for (period, left) in [(Month, 500), (Year, 0)] {
-        let mut world = World::metered(limited(500, period));
+        let mut world = metered(limited(500, period));
         world.set_meters([("pages", limited(500, period)), ("scans", limited(9, Month))]);
         let seat = world.seat(1);
         world.spend(seat, 500).unwrap();
@@ -269,75 +267,10 @@ fn a_late_renewal_by_a_month_refills_only_the_monthly_meter() {
 
 #[test]
 fn a_period_that_waits_in_vain_ends_with_the_license() {
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     let end = world.balance().until.unwrap().after(days(1));
     world.end_at(end);
     world.spend_all_until(end);
     world.run_for(days(1));
     assert_eq!(world.events().pop().unwrap().1.until, Some(end));
-}
-
-#[derive(Debug, Clone, Copy)]
-enum Event {
-    Hours(u64),
-    /// The license ends in this many hours.
-    End(u64),
-    /// Staff add one whole month or year to the license's end.
-    Renewal(Period),
-    /// An early renewal begins in this many hours, or is cancelled.
-    Early(Option<u64>),
-    Purchase,
-    Reset,
-}
-
-fn events() -> impl Strategy<Value = Vec<Event>> {
-    let hours = || prop_oneof![1_u64..100, 600_u64..900, 8_000_u64..9_500];
-    let event = prop_oneof![
-        3 => hours().prop_map(Event::Hours),
-        3 => hours().prop_map(Event::End),
-        2 => prop::sample::select(vec![Month, Year]).prop_map(Event::Renewal),
-        2 => prop::option::of(hours()).prop_map(Event::Early),
-        1 => Just(Event::Purchase),
-        3 => Just(Event::Reset),
-    ];
-    prop::collection::vec(event, 1..20)
-}
-
-proptest! {
-    #![proptest_config(config(64))]
-
-    #[test]
-    fn the_count_starts_again_exactly_at_the_reset_that_is_shown(
-        period in prop::sample::select(vec![Day, Month, Year, Never]), overage in 0_u64..2, events in events()
-    ) {
-        let mut world = World::metered(Meter { overage, ..limited(500, period) });
-        let seat = world.seat(1);
-        for event in events {
-            let is_spent = world.spend(seat, 1).is_ok();
-            let (now, before) = (world.at, world.balance());
-            let after = |hours: u64| now.after(Span::from_secs(hours * 3_600));
-            match event {
-                Event::Hours(hours) => world.pass_until(after(hours)),
-                Event::End(hours) => world.end_at(after(hours)),
-                Event::Renewal(term) => {
-                    let end = world.ledger.license(LICENSE).unwrap().expires_at;
-                    world.end_at(reset(term, end.unwrap_or(now).max(now), 1));
-                }
-                Event::Early(hours) => {
-                    world.set(LicenseSetting::PeriodsFrom(world.ledger.periods_from(LICENSE)));
-                    world.set(LicenseSetting::NextPeriodsFrom(hours.map(after)));
-                }
-                Event::Purchase => world.set(LicenseSetting::PeriodsFrom(Some(now))),
-                Event::Reset => {
-                    let awaits_renewal = world.ledger.awaits_renewal(LICENSE, &"pages".into());
-                    let Some(reset) = before.until.filter(|_| is_spent && !awaits_renewal) else { continue };
-                    world.pass_until(At::from_ms(reset.ms() - 1));
-                    prop_assert_eq!(world.balance().used, before.used);
-                    world.pass_until(reset);
-                    prop_assert_eq!((world.balance().from, world.balance().used), (reset, 0));
-                }
-            }
-            world.catch_up();
-        }
-    }
 }

@@ -6,10 +6,8 @@ use ledger::meter::Period::{Month, Never, Year};
 use ledger::meter::{MeterEvent, PeriodStarts};
 use ledger::time::At;
 
-use super::changes::to_plan;
 use super::renewals::{JANUARY_31, reset};
-use super::{days, limited};
-use crate::world::World;
+use super::{days, limited, metered, to_plan};
 
 #[test]
 fn a_short_term_that_staff_convert_gets_one_allowance_for_each_paid_period() {
@@ -24,7 +22,7 @@ fn a_short_term_that_staff_convert_gets_one_allowance_for_each_paid_period() {
     ];
     for (trial, period, length, converted) in terms {
         for is_plan_first in [true, false] {
-            let mut world = World::metered(limited(40, trial));
+            let mut world = metered(limited(40, trial));
             let (paid, start) = (world.add_plan(limited(500, period)), world.at);
             let trial_end = start.after(days(length));
             world.end_at(trial_end);
@@ -47,7 +45,7 @@ fn a_short_term_that_staff_convert_gets_one_allowance_for_each_paid_period() {
 #[test]
 fn a_term_that_is_replaced_by_a_period_from_now_resets_with_that_period() {
     for (period, length, replaced) in [(Year, 60, 4), (Year, 180, 100), (Month, 28, 20), (Month, 30, 10)] {
-        let mut world = World::metered(limited(500, period));
+        let mut world = metered(limited(500, period));
         world.end_at(world.at.after(days(length)));
         world.spend_all_until(world.at.after(days(replaced)));
         let end = reset(period, world.at, 1);
@@ -68,7 +66,7 @@ fn a_renewal_in_time_leaves_a_long_rest_its_allowance_and_then_has_its_own() {
         (Month, 45, 20, 2),
     ];
     for (period, length, renewed, allowances) in terms {
-        let mut world = World::metered(limited(500, period));
+        let mut world = metered(limited(500, period));
         let (seat, start) = (world.seat(1), world.balance().from);
         let old_end = start.after(days(length));
         world.end_at(old_end);
@@ -86,7 +84,7 @@ fn a_renewal_in_time_leaves_a_long_rest_its_allowance_and_then_has_its_own() {
 
 #[test]
 fn the_start_of_a_renewal_lasts_until_a_purchase_begins_other_periods() {
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     let old_end = world.at.after(days(45));
     world.end_at(old_end);
     world.end_at(reset(Month, old_end, 12));
@@ -94,7 +92,7 @@ fn the_start_of_a_renewal_lasts_until_a_purchase_begins_other_periods() {
     world.set(LicenseSetting::NextPeriodsFrom(Some(world.at.after(days(300)))));
     assert_eq!(world.balance().from, old_end);
 
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     world.end_at(old_end);
     world.end_at(reset(Month, old_end, 12));
     world.pass(days(20));
@@ -104,7 +102,7 @@ fn the_start_of_a_renewal_lasts_until_a_purchase_begins_other_periods() {
 
 #[test]
 fn the_period_before_a_renewal_is_closed_at_the_old_end() {
-    let mut world = World::metered(limited(500, Year));
+    let mut world = metered(limited(500, Year));
     let (seat, old_end) = (world.seat(1), world.at.after(days(180)));
     world.end_at(old_end);
     world.pass(days(170));
@@ -118,7 +116,7 @@ fn the_period_before_a_renewal_is_closed_at_the_old_end() {
 #[test]
 fn added_days_replace_no_paid_period_on_whatever_day_they_are_added() {
     for day in 5..25 {
-        let mut world = World::metered(limited(500, Month));
+        let mut world = metered(limited(500, Month));
         let old_end = world.balance().until.unwrap();
         world.end_at(old_end);
         world.pass(days(day));
@@ -129,7 +127,7 @@ fn added_days_replace_no_paid_period_on_whatever_day_they_are_added() {
 
 #[test]
 fn a_free_month_keeps_the_billing_day_of_a_subscription() {
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     world.set(LicenseSetting::PeriodsFrom(Some(world.at)));
     world.pass(days(14));
     let paid = world.at;
@@ -146,7 +144,7 @@ fn a_free_month_keeps_the_billing_day_of_a_subscription() {
 
 #[test]
 fn a_term_that_ends_with_the_last_moment_of_a_month_keeps_its_months() {
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     let february_1 = At::from_ms(JANUARY_31.after(days(1)).day() * 86_400_000);
     world.pass_until(february_1);
     world.set(LicenseSetting::PeriodStarts(PeriodStarts {
@@ -162,7 +160,7 @@ fn a_term_that_ends_with_the_last_moment_of_a_month_keeps_its_months() {
 
 #[test]
 fn a_renewal_that_is_undone_begins_no_period() {
-    let mut world = World::metered(limited(500, Year));
+    let mut world = metered(limited(500, Year));
     let (old_end, usual) = (world.at.after(days(180)), world.balance().until.unwrap());
     for end in [old_end, reset(Year, old_end, 1), old_end, usual] {
         world.end_at(end);
@@ -173,7 +171,7 @@ fn a_renewal_that_is_undone_begins_no_period() {
 
 #[test]
 fn a_period_that_began_in_the_last_days_counts_against_a_renewal_in_them() {
-    let mut world = World::metered(limited(500, Month));
+    let mut world = metered(limited(500, Month));
     let old_end = world.balance().until.unwrap().after(days(2));
     world.end_at(old_end);
     world.set_late(days(7));
