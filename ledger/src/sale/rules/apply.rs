@@ -78,7 +78,7 @@ impl Statements {
         if sale.seller == Seller::Staff {
             return Err(not_allowed("staff set the values of a license one by one"));
         }
-        if !self.has_sale(sale) {
+        if !self.has_sale(sale, context) {
             self.replace_sale(sale, true, context);
             self.purchases = None;
             self.change_gifts(|gifts| (gifts.plan, gifts.seats, gifts.updates) = (None, None, None));
@@ -91,7 +91,7 @@ impl Statements {
         if sale.seller != self.sale.seller || sale.seller == Seller::Staff {
             return Err(not_allowed("the license has another seller"));
         }
-        if !self.has_sale(sale) {
+        if !self.has_sale(sale, context) {
             self.change_sold(context, |it| it.replace_sale(sale, false, context));
         }
         self.periods.follow(sale, context.now);
@@ -99,8 +99,8 @@ impl Statements {
     }
 
     /// Whether a seller only repeats its sale. Further purchases may have turned the seats of its plan into a number.
-    fn has_sale(&self, sale: Sale) -> bool {
-        let seats = sale.seats.or(self.sale.seats.filter(|_| self.adds_seats()));
+    fn has_sale(&self, sale: Sale, Context { seats_of, .. }: Context<'_>) -> bool {
+        let seats = sale.seats.or(self.adds_seats().then(|| seats_of(sale.plan)));
         Sale { seats, ..sale } == self.sale
     }
 
@@ -270,10 +270,8 @@ impl Statements {
         (self.sale, self.given, self.worked_until) = (adoption.sale.checked()?, None, At::default());
         let purchases = adoption.purchases.or(self.purchases.as_deref().copied());
         self.buy_more(purchases.unwrap_or_default(), context)?;
-        self.change_gifts(|gifts| {
-            gifts.late = terms.late;
-            gifts.updates = adoption.updates_given.map(GivenUpdates::AtLeast);
-        });
+        let updates = adoption.updates_given.filter(|_| !self.is_only_staffs());
+        self.change_gifts(|gifts| (gifts.late, gifts.updates) = (terms.late, updates.map(GivenUpdates::AtLeast)));
         self.set_by_staff(present);
         // An end that has passed can be later than the sale's, because billing never backdated one.
         if self.sale.seller != Seller::Staff && (self.sale.grace_until..=now).contains(&end) {

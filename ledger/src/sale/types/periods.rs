@@ -134,9 +134,9 @@ impl Periods {
         {
             self.is_bought &= period != Period::Never;
         }
-        // What remains of a forgotten payment is the paid time before it.
+        // What remains of a forgotten payment is the paid time before it. Earlier payments stay known.
         if self.last.take_if(|last| is_void(last.from)).is_some() && self.is_bought {
-            let (paid_for, from, until) = (PaidFor::Date, At::default(), sale.paid_until);
+            let (paid_for, from, until) = (PaidFor::Date, now.min(sale.paid_until), sale.paid_until);
             self.last = Some(Payment { paid_for, from, until });
         }
         if let Some(last) = &mut self.last {
