@@ -30,6 +30,7 @@ mod released;
 mod replay;
 mod retention;
 mod revocations;
+mod sale;
 mod script;
 mod scripts;
 mod shapes;

@@ -204,7 +204,7 @@ impl World {
     }
 
     /// Continues in a new epoch from these rows.
-    fn begin_epoch(&mut self, rows: Vec<Row>, cause: EpochCause) {
+    pub(crate) fn begin_epoch(&mut self, rows: Vec<Row>, cause: EpochCause) {
         self.ledger = Ledger::from_rows(rows).unwrap();
         let begin = BeginEpoch {
             number: self.ledger.seq().epoch() + 1,
