@@ -2,6 +2,7 @@
 
 use ledger::catalogue::LicenseStatus;
 use ledger::sale::{StateLicense, Statement};
+use ledger::version::Feature;
 use usher_billing::bill::Payment;
 use usher_billing::reconcile::{Run, Step};
 use usher_billing::record::Record;
@@ -64,7 +65,7 @@ impl Fault {
                 run.began_at = Record::of(ledger, &run.subscription.id).map(|record| record.revision);
                 run.step(ledger, &vendor.lookup)
             }
-            (Self::LiftsEverySuspension, Step::Commit(mut transaction)) => {
+            (Self::LiftsEverySuspension, Step::Commit(mut transaction)) if ledger.supports(Feature::Sales) => {
                 let license = vendor
                     .license_of(&run.subscription.id)
                     .and_then(|id| ledger.license(id));

@@ -41,8 +41,9 @@ impl Ledger {
             self.check_seller(&change)?;
         }
         let mut effects = change.effects();
-        let is_noted = state.statements.iter().any(Statement::is_staffs);
-        if effects.is_empty() && (is_noted || change.before.suspensions != change.after.suspensions) {
+        let (before, after) = (change.before.active_suspensions(), change.after.active_suspensions());
+        let is_noted = before.ne(after) || state.statements.iter().any(Statement::is_staffs);
+        if is_noted && effects.is_empty() {
             effects.push(Command::StateLicense(Box::new(state.clone())));
         }
         let last = self.last_change_for(actor, &state.license, &state.statements, &change);
