@@ -49,6 +49,9 @@ impl Ledger {
         if let Some(extra) = self.extra_seats(id) {
             copy.catalogue.temporary.put_seats(*extra);
         }
+        if let Some(row) = self.sharing.licenses.get(id) {
+            copy.sharing.licenses.put(row.clone());
+        }
         if let Some(row) = self.sales.statements.get(id) {
             copy.sales.statements.put(row.clone());
         }
