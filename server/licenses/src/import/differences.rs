@@ -1,12 +1,12 @@
 //! Compares rows with the stored customers and licenses, and makes the commands that apply the differences.
 
 use ledger::Ledger;
-use ledger::catalogue::{
-    self, Dates, Entitlements, LicenseStatus, PutLicense, TokenLimits, UpdateCustomer, UpdateLicense,
-};
+use ledger::catalogue::{self, Entitlements, LicenseStatus, TokenLimits, UpdateCustomer, UpdateLicense};
 use ledger::command::Command;
 use ledger::id::{PlanId, SecretHash};
+use ledger::sale::{Cause, StateLicense, Statement};
 use ledger::time::{At, Span};
+use ledger::version::Feature;
 use ledger::write::Write;
 use usher_api::counting::{LicenseKind, UNLIMITED};
 use usher_api::http::id::Id;
@@ -22,6 +22,7 @@ use super::recognise::identity;
 use super::report::ImportDifference;
 use super::shops::Status;
 use super::terms::DAY;
+use super::version_5;
 use super::wanted::{Context, License, LicenseName};
 use crate::catalogue::entitlement_edits::merged;
 use crate::catalogue::entitlements::EntitlementsBody;
@@ -72,6 +73,8 @@ pub(super) struct Comparison<'a> {
     ledger: &'a Ledger,
     license: &'a License<'a>,
     stored: &'a catalogue::License,
+    /// The statements that apply the differences of dates and status.
+    statements: Vec<Statement>,
     result: Compared,
 }
 
@@ -106,13 +109,32 @@ impl<'a> Comparison<'a> {
             ledger,
             license,
             stored,
+            statements: Vec::new(),
             result,
         };
         comparison.fixed(key);
-        comparison.terms();
+        let update = comparison.terms();
+        comparison.dates();
         comparison.end();
         comparison.status();
-        comparison.result
+        comparison.finish(update)
+    }
+
+    /// Makes the command. It has only the values that differ, because each would override what was sold.
+    fn finish(mut self, update: UpdateLicense) -> Compared {
+        if !self.ledger.supports(Feature::Sales) {
+            self.result.commands = version_5::commands(self.ledger, update, &self.statements);
+        } else if !self.statements.is_empty() || update != UpdateLicense::unchanged(update.id, None) {
+            // The import always states its suspension. The ledger then keeps nothing to undo, so a large table does not
+            // displace the changes that staff can undo.
+            if !self.statements.iter().any(|it| matches!(it, Statement::Suspended(..))) {
+                let is_blocked = self.ledger.suspended_for(self.stored).contains(&Cause::Import);
+                self.statements.push(Statement::Suspended(Cause::Import, is_blocked));
+            }
+            let (license, statements) = (Write::Update(update).into(), self.statements);
+            self.result.commands.push(StateLicense { license, statements }.into());
+        }
+        self.result
     }
 
     /// Records a difference, and returns whether it can be applied.
@@ -181,17 +203,10 @@ impl<'a> Comparison<'a> {
         }
     }
 
-    fn terms(&mut self) {
+    /// Compares the plan, the seats and the entitlements, and returns the change that applies their differences.
+    fn terms(&mut self) -> UpdateLicense {
         let (License { plan, terms, .. }, stored) = (self.license, self.stored);
-        let unchanged = UpdateLicense {
-            id: stored.id,
-            if_version: None,
-            plan: None,
-            seats: None,
-            entitlements: None,
-            key: None,
-        };
-        let mut update = unchanged.clone();
+        let mut update = UpdateLicense::unchanged(stored.id, None);
         let mut plan_seats = plan.seats;
         if let Some(before) = self
             .context
@@ -250,14 +265,7 @@ impl<'a> Comparison<'a> {
                 self.result.updated.entitlements = (*own.0).clone();
             }
         }
-        let dates = self.dates();
-        self.result.late = dates.late;
-        if dates != self.ledger.dates(stored.id) {
-            let license = Write::Update(update);
-            self.result.commands.push(PutLicense::with_dates(license, dates).into());
-        } else if update != unchanged {
-            self.result.commands.push(Command::UpdateLicense(update));
-        }
+        update
     }
 
     fn outgrows(&self, plan: PlanId, own: &Entitlements) -> Option<&'static str> {
@@ -269,14 +277,16 @@ impl<'a> Comparison<'a> {
         )
     }
 
-    /// Compares the license's additional dates, and returns them with the applicable differences applied.
-    fn dates(&mut self) -> Dates {
-        let (terms, mut dates) = (&self.license.terms, self.ledger.dates(self.stored.id));
+    /// Compares the license's additional dates.
+    fn dates(&mut self) {
+        let (terms, dates) = (&self.license.terms, self.ledger.dates(self.stored.id));
+        self.result.late = dates.late;
         let obstacle = self.ledger.site().map(|_| "the grant sets the dates of a site");
         if let Some(late) = terms.late.filter(|late| *late != dates.late)
             && self.differs(Field::Late, [dates.late, late].map(duration), obstacle)
         {
-            dates.late = late;
+            self.result.late = late;
+            self.statements.push(Statement::Late(late));
         }
         if let Some(until) = terms
             .updates_until
@@ -284,10 +294,9 @@ impl<'a> Comparison<'a> {
         {
             let texts = [dates.updates_until, until.at()].map(|at| self.context.calendar.text(at, Field::UpdatesUntil));
             if self.differs(Field::UpdatesUntil, texts, obstacle) {
-                dates.updates_until = until.at();
+                self.statements.push(Statement::UpdatesUntil(until.at()));
             }
         }
-        dates
     }
 
     fn end(&mut self) {
@@ -332,7 +341,7 @@ impl<'a> Comparison<'a> {
                 row.note("The table has an earlier end than the existing license");
             }
             self.result.updated.expires_at = expires_at;
-            self.result.commands.push(command);
+            self.statements.push(Statement::End(expires_at));
         }
     }
 
@@ -346,33 +355,29 @@ impl<'a> Comparison<'a> {
                 if !self.differs(Field::Status, texts("active", "suspended"), None) {
                     return;
                 }
-                let (license, reason) = (self.stored.id, BLOCKED_BY_IMPORT);
-                self.result.updated.status = LicenseStatus::Suspended { reason: reason.into() };
-                self.result.commands.push(Command::SuspendLicense {
-                    license,
-                    reason: reason.into(),
-                });
+                let reason = Cause::Import.reason().into();
+                self.result.updated.status = LicenseStatus::Suspended { reason };
+                self.statements.push(Statement::Suspended(Cause::Import, true));
             }
             (LicenseStatus::Active, Some(Status::Expired))
                 if self.stored.expires_at.is_none_or(|end| end > self.ledger.at()) =>
             {
-                let (license, now) = (self.stored.id, self.ledger.at());
+                let now = self.ledger.at();
                 let obstacle = (now <= self.stored.starts_at).then_some("the license has not started");
                 if self.differs(Field::Status, texts("active", "expired"), obstacle) {
-                    let expires_at = Some(now);
-                    self.result.updated.expires_at = expires_at;
-                    self.result
-                        .commands
-                        .push(Command::ExtendLicense { license, expires_at });
+                    self.result.updated.expires_at = Some(now);
+                    self.statements.push(Statement::End(Some(now)));
                 }
             }
-            (LicenseStatus::Suspended { reason }, _) if self.license.terms.says_active => {
+            (LicenseStatus::Suspended { .. }, _) if self.license.terms.says_active => {
                 let obstacle = "an import lifts only its own suspensions; use `usher license reinstate`";
-                let obstacle = (&**reason != BLOCKED_BY_IMPORT).then_some(obstacle);
+                let causes = self.ledger.suspended_for(self.stored);
+                let obstacle = (!causes.contains(&Cause::Import)).then_some(obstacle);
                 if self.differs(Field::Status, texts("suspended", "active"), obstacle) {
-                    let license = self.stored.id;
-                    self.result.updated.status = LicenseStatus::Active;
-                    self.result.commands.push(Command::ReinstateLicense { license });
+                    self.statements.push(Statement::Suspended(Cause::Import, false));
+                    if causes == [Cause::Import] {
+                        self.result.updated.status = LicenseStatus::Active;
+                    }
                 }
             }
             (LicenseStatus::Revoked { .. }, Some(Status::Active)) => {
@@ -382,9 +387,6 @@ impl<'a> Comparison<'a> {
         }
     }
 }
-
-/// The reason of a suspension that an import has made.
-const BLOCKED_BY_IMPORT: &str = "This license was blocked by the vendor";
 
 /// Whether a cell's time clearly differs from the stored time.
 fn is_other(cell: When, stored: Option<At>) -> bool {

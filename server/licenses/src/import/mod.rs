@@ -30,6 +30,7 @@ mod shops;
 mod status;
 mod terms;
 mod values;
+mod version_5;
 mod wanted;
 mod work;
 

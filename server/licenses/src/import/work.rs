@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::future::try_join_all;
 use ledger::Ledger;
-use ledger::catalogue::{CreateLicense, LicenseStatus};
+use ledger::catalogue::CreateLicense;
 use ledger::command::Command;
 use ledger::outcome::Outcome;
 use ledger::write::Write;
@@ -17,7 +17,7 @@ use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
 
 use super::changes::{Changes, Stages, Step};
-use super::memory;
+use super::{memory, version_5};
 
 /// How many commands are proposed together. The number is small, to leave space in the queue for seat calls.
 const AT_ONCE: usize = 128;
@@ -100,13 +100,7 @@ async fn propose(api: &Api, caller: &Caller, (row, command): &Step) -> Result<()
     let exists = |ledger: &Ledger| match (command, &license) {
         (Command::CreateCustomer(create), _) => ledger.customer(create.id).map(|_| ()),
         (_, Some(Write::Create(create))) => is_created(ledger, create),
-        (Command::SuspendLicense { license, .. }, _) => {
-            let stored = ledger.license(*license);
-            stored
-                .filter(|stored| stored.status != LicenseStatus::Active)
-                .map(|_| ())
-        }
-        _ => None,
+        _ => version_5::is_suspended_already(ledger, command).then_some(()),
     };
     api.find(exists)
         .await
