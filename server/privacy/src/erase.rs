@@ -13,7 +13,6 @@ use ledger::command::{Command, Proposal};
 use ledger::erasure::{ERASED_CUSTOMER, Erase, Personal, RECORDS_MAX};
 use ledger::id::CustomerId;
 use ledger::outcome::{Outcome, Rejection};
-use ledger::sale::Cause;
 use ledger::seat::ENDED_AT_ONCE_MAX;
 use ledger::sharing::{LicenseRules, Rules, Subject};
 use usher_api::Api;
@@ -23,6 +22,7 @@ use usher_billing::wanted::Block;
 use usher_node::personal::{Whose, record_thinned};
 use usher_people::sign_up;
 
+use crate::export::notes;
 use crate::records::{Records, erased_address};
 use crate::rows::{Rows, is_named, team_of};
 
@@ -114,13 +114,9 @@ pub(crate) fn hiding(indexes: &[u64]) -> Vec<Command> {
 fn texts(ledger: &Ledger, rows: &Rows, records: &Records<'_>) -> Vec<Personal> {
     // Only what a person wrote can be personal.
     let reasons = rows.licenses.iter().filter(|license| {
-        let is_written = match &license.status {
-            LicenseStatus::Active | LicenseStatus::Suspended { .. } => {
-                ledger.suspended_for(license).contains(&Cause::Staff)
-            }
-            LicenseStatus::Revoked { reason } => &**reason != Block::Refunded.reason(),
-        };
-        is_written || ledger.keeps_earlier_statements(license.id)
+        let is_written =
+            matches!(&license.status, LicenseStatus::Revoked { reason } if &**reason != Block::Refunded.reason());
+        is_written || !notes(ledger, license).is_empty() || ledger.keeps_earlier_statements(license.id)
     });
     let unused = rows.rules.iter().filter(|row| !ledger.uses_rules(row.license));
     let live = rows.sessions.iter().map(|(session, _)| session.no);

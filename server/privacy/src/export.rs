@@ -1,5 +1,8 @@
 //! The data of a customer or a person as JSON. It has no passwords, keys or other secrets.
 
+use std::collections::BTreeSet;
+
+use ledger::Ledger;
 use ledger::activation::Activation;
 use ledger::audit::{AuditEvent, AuditLeaf};
 use ledger::catalogue::{Customer, License, LicenseStatus};
@@ -112,7 +115,12 @@ async fn add_rows(
         |it| it.id.to_string(),
         provider,
     )?;
-    lists.add(|it| &mut it.licenses, &rows.licenses, |it| it.id.to_string(), license)?;
+    lists.add(
+        |it| &mut it.licenses,
+        &rows.licenses,
+        |it| it.id.to_string(),
+        |it| api.cluster().ledger(|ledger| license(ledger, it)),
+    )?;
     lists.add(|it| &mut it.payments, &payments, sale, Value::clone)?;
     lists.add(|it| &mut it.subscriptions, &subscriptions, sale, Value::clone)?;
     lists.add(|it| &mut it.rules, &rows.rules, |it| it.license.to_string(), rules)?;
@@ -232,13 +240,24 @@ fn person((row, logins, accounts): &(Person, Vec<Login>, Vec<Identity>)) -> Valu
     })
 }
 
-fn license(row: &License) -> Value {
+/// What staff wrote when they suspended a license, including the note that an undo would restore.
+pub(crate) fn notes(ledger: &Ledger, license: &License) -> BTreeSet<String> {
+    let earlier = ledger.last_change(license.id).map(|last| &last.statements.suspensions);
+    let present = ledger.statements(license).suspensions;
+    let suspensions = present.iter().chain(earlier.into_iter().flatten());
+    suspensions
+        .filter_map(|it| Some(it.note.as_deref()?.to_owned()))
+        .collect()
+}
+
+fn license(ledger: &Ledger, row: &License) -> Value {
     let reason = match &row.status {
         LicenseStatus::Active => None,
         LicenseStatus::Suspended { reason } | LicenseStatus::Revoked { reason } => Some(reason),
     };
     json!({
         "id": row.id.to_string(), "plan": row.plan.to_string(), "key_hint": row.key_hint, "reason": reason,
+        "suspension_notes": notes(ledger, row),
         "starts_at": Timestamp(row.starts_at), "expires_at": row.expires_at.map(Timestamp),
     })
 }
