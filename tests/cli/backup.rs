@@ -292,7 +292,7 @@ fn permit_stays_valid_after_restoring_a_backup_from_before_its_plan_change() {
     let acquire = json!({"license_key": dev.fact("license_key"), "hardware_id": "one-laptop"});
     let permit = call(&dev, "/api/v1/licenses/acquire", acquire)["permit"].clone();
     let moved_back = dev.usher(&change.replace("desk", "pro")).expect_code(0).err;
-    assert!(moved_back.contains("Activations ended: 1."), "{moved_back}");
+    assert!(moved_back.contains("loses its activations: 1."), "{moved_back}");
     drop(dev);
 
     fs::rename(place.path("data"), place.path("lost")).unwrap();

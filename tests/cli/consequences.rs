@@ -39,7 +39,7 @@ fn a_person_who_declines_a_loss_changes_nothing() {
         (format!("license extend {license} --until 1d"), "ends earlier"),
         (
             format!("license update {license} --entitlement gpu"),
-            "own entitlements: beta.",
+            "a part of them: beta.",
         ),
         (
             format!("license update {license} --updates-until 2020-01-01"),
@@ -66,10 +66,7 @@ fn a_person_who_declines_a_loss_changes_nothing() {
         ("plan update pro --seats 1".to_owned(), "seats to 1"),
         ("plan update pro --unit cores=2".to_owned(), "8 cores to 2"),
         (format!("license units {license} --set cores=3"), "8 cores to 3"),
-        (
-            format!("license update {license} --plan bare"),
-            "current plan has: cores",
-        ),
+        (format!("license update {license} --plan bare"), "8 cores to 0"),
         ("plan update pro --remove-unit cores".to_owned(), "ask for: cores."),
         ("plan update pro --holder named-user".to_owned(), "assigned seat"),
         ("retention set --session-days 30".to_owned(), "older than 30 days"),

@@ -28,7 +28,7 @@ fn changing_a_license_end_prints_old_and_new_date_and_warns_if_it_is_earlier() {
     ] {
         let err = dev.usher(&format!("license {change} {id}")).expect_code(0).err;
         assert!(
-            err.contains(said) && err.contains("warning: this shortens") == shortens,
+            err.contains(said) && (err.contains("ends earlier") || err.contains("refuses builds")) == shortens,
             "{change}: {err}"
         );
     }
@@ -62,4 +62,42 @@ fn import_preview_shows_dates_as_they_are_written_in_the_table() {
     std::fs::write(&path, "Reference,Plan,Ends\nA,pro,31-dec-2098").unwrap();
     let preview = dev.usher(&format!("import {} --check", shown(&path))).expect_code(0);
     assert!(preview.out.contains(" 2098-12-31 "), "{}", preview.out);
+}
+
+#[test]
+fn a_dry_run_changes_nothing_and_a_change_can_be_undone() {
+    let dev = Dev::start();
+    dev.usher("plan update pro --meter pages=100/month").expect_code(0);
+    let created = dev.usher(&format!("{CREATE} --seats 3 --expires 2098-06-30"));
+    let id = created.expect_code(0).json()["id"].as_str().unwrap().to_owned();
+    let license = |line: &str| dev.usher(&format!("license {line} {id}"));
+    let before = license("show -o json").json();
+    for line in [
+        "update --seats 1",
+        "extend --by 1y --new-period",
+        "suspend --reason late",
+        "revoke --reason refund",
+        "extra-seats --seats 2 --until 1d",
+        "new-period",
+    ] {
+        let out = license(&format!("{line} --dry-run")).expect_code(0).out;
+        assert!(out.contains("AFTER") && out.contains("pages: next reset"), "{out}");
+    }
+    let preview = license("update --seats 1 --dry-run -o json").expect_code(0);
+    assert_eq!(preview.json()["after"]["seats"], 1);
+    assert!(preview.err.contains("goes from 3 seats to 1."), "{preview:?}");
+    license("undo --dry-run").expect_code(1);
+    assert_eq!(license("show -o json").json(), before);
+
+    let extended = license("extend --by 1y").expect_code(0);
+    assert!(
+        extended.err.contains(&format!("usher license undo {id}")),
+        "{extended:?}"
+    );
+    let undone = license("undo -o json").expect_code(0);
+    assert_eq!(undone.json()["expires_at"], before["expires_at"]);
+    assert!(
+        undone.err.contains("ends earlier") && !undone.err.contains("To undo"),
+        "{undone:?}"
+    );
 }

@@ -264,7 +264,7 @@ impl Fixture {
     }
 }
 
-/// Returns valid bodies for imports, extensions, moves and personal data. The extension has fields that exclude each
+/// Returns valid bodies for imports, changes of licenses and personal data. Some have fields that exclude each
 /// other, which is fine because the server checks types first.
 fn valid_for_moving_in(schema: &str) -> Option<Value> {
     Some(match schema {
@@ -273,7 +273,13 @@ fn valid_for_moving_in(schema: &str) -> Option<Value> {
             "columns": [], "values": [], "dates": "dmy", "plan": "pro", "sheet": "Licenses", "update": true,
             "redeemable": true,
         }),
-        "Extension" => json!({"expires_at": "2999-01-01T00:00:00Z", "by": "1y"}),
+        "Extension" => json!({"expires_at": "2999-01-01T00:00:00Z", "by": "1y", "new_period": false}),
+        "Reinstatement" => json!({"all": true}),
+        "ExpectedVersion" => json!({"if_version": 1}),
+        "PreviewedChange" => json!({
+            "update": {}, "extend": {}, "suspend": {"reason": "late"}, "reinstate": {}, "revoke": {"reason": "late"},
+            "extra_seats": {"seats": 1, "until": "2999-01-01"}, "end_extra_seats": {}, "new_period": {}, "undo": {},
+        }),
         "ErasureRequest" => json!({"customer": "crm-1", "person": "a@b.example"}),
         "PersonalDataRequest" => json!({"customer": "crm-1", "person": "a@b.example", "cursor": "rows-1-a"}),
         "LicenseMove" => json!({"customer": "crm-1"}),

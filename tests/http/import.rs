@@ -210,7 +210,7 @@ async fn imported_row_whose_status_contradicts_its_dates_creates_no_active_licen
 }
 
 /// A site with a grant of ten seats of `cad:site` until 2100.
-async fn site() -> TestServer {
+pub(crate) async fn site() -> TestServer {
     fn named<Id>(new_id: Id, code: &str) -> Named<Id> {
         let (code, name) = (code.into(), code.into());
         Named { new_id, code, name }

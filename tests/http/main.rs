@@ -67,6 +67,7 @@ mod shared_reports;
 mod sharing;
 mod shop_exports;
 mod sign_up;
+mod staff_changes;
 mod support;
 mod temporary;
 mod token_creators;

@@ -286,7 +286,7 @@ async fn a_refused_user_gets_a_link_that_explains_why_and_names_nobody() {
     assert!(seen["next"][0].as_str().unwrap().contains("free now"), "{seen}");
     // A suspended or revoked license has no usable seats.
     for (verb, to_user, to_operators) in [
-        ("suspend", "is suspended", "reinstate it"),
+        ("suspend", "is suspended", "reinstating lifts"),
         ("revoke", "has been revoked", "create a new one"),
     ] {
         let path = format!("/licenses/{}/{verb}", sold.license);

@@ -127,7 +127,7 @@ pub struct Count {
     /// The license's limit. `null` means unlimited.
     pub limit: Option<u32>,
     /// The count as display text, such as `56 of 64 cores`.
-    text: String,
+    pub text: String,
 }
 
 /// A [`Count`] without its display texts.

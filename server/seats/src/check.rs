@@ -10,6 +10,7 @@ use usher_api::http::extract::Json;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::seat_text::KeyText;
+use usher_api::http::suspension::Suspension;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::license_status::Status;
 use usher_licenses::licenses::view::reason;
@@ -41,6 +42,10 @@ pub(crate) struct KeyStatus {
     trial: bool,
     /// The operator's reason for the suspension or revocation.
     reason: Option<String>,
+    /// Why the license is suspended. Omitted if it is not.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    suspensions: Vec<Suspension>,
     starts_at: Timestamp,
     /// When the license expires; `null` means never.
     expires_at: Option<Timestamp>,
@@ -92,6 +97,7 @@ pub(crate) async fn check_license_key(
             product: product.code.to_string(),
             trial: ledger.is_trial(id),
             reason: reason(&license.status),
+            suspensions: Suspension::active(ledger, license),
             starts_at: Timestamp(license.starts_at),
             expires_at: license.expires_at.map(Timestamp),
             late_until: late_until.map(Timestamp),

@@ -1,7 +1,7 @@
 //! The subscription of a license, in words.
 
 use crate::cli::cells::state;
-use crate::cli::output::{Cell, Style, remark};
+use crate::cli::output::{Cell, Style};
 use crate::client::api::{License, Time};
 
 /// The state of the subscription, such as `renews 2027-01-26`; empty for a license without a subscription.
@@ -39,14 +39,4 @@ pub(super) fn status(license: &License) -> Cell {
         return state(license.status());
     }
     styled(license, Cell::new(format!("{} ({words})", license.status())))
-}
-
-/// Warns that Stripe will overwrite a manually set end while the license has a subscription.
-pub(super) fn warn_of_new_end(license: &License) {
-    if !matches!(license.billing().state().as_str(), "" | "ended") {
-        remark(
-            "warning: this license follows a subscription. Stripe sets its end again at the next payment or \
-             cancellation. To give free time, do it in Stripe.",
-        );
-    }
 }

@@ -5,12 +5,12 @@ use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
 use super::extend::report_end;
+use super::preview::{Change, Previewed};
 use super::{Which, losses, time_zone};
-use crate::cli::cells::text;
-use crate::cli::consequence::Consent;
+use crate::cli::Answered;
 use crate::cli::entitlement_flags::EntitlementEdits;
 use crate::cli::failure::Failure;
-use crate::cli::output::remark;
+use crate::cli::output::{Output, remark};
 use crate::cli::parse::{self, End, LicenseDate};
 use crate::cli::request_body::{require_change, set};
 use crate::client::Client;
@@ -163,7 +163,7 @@ pub(super) struct Update {
     redeemable: Option<bool>,
 
     #[command(flatten)]
-    consent: Consent,
+    previewed: Previewed,
 
     #[command(flatten)]
     dates: Dates,
@@ -179,7 +179,7 @@ fn count_or_plan(text: &str) -> Result<Value, String> {
 }
 
 impl Update {
-    pub(super) async fn send(self, client: &Client) -> Result<License, Failure> {
+    pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
         let mut body = json!({});
         set(&mut body, "plan", self.plan.as_deref());
         set(&mut body, "seats", self.seats);
@@ -189,34 +189,16 @@ impl Update {
         set(&mut body, "entitlements", given.then_some(entitlements));
         self.dates.write(&mut body);
         self.edits.write(&mut body)?;
-        let before = losses::current(client, &self.which.license).await;
-        let read = async |plan: &str| client.call(api::get_plan(plan)).await.ok();
-        let plans = match &self.plan {
-            Some(plan) => read(&before.plan().id())
-                .await
-                .zip(read(plan).await)
-                .map(<[_; 2]>::from),
-            None => None,
+        let license = &self.which.license;
+        let before = losses::current(client, license).await;
+        let report = |after: &License| {
+            if self.dates.updates_until.is_some() {
+                let ends = [&before.updates_until(), &after.updates_until()];
+                report_end("the updates", ends, &TimeZone::UTC);
+            }
         };
-        losses::of_update(&before, &body, plans.as_ref()).confirm(self.consent)?;
-        let after = client
-            .call(api::change_license(&self.which.license, require_change(&body)?))
-            .await?;
-        if self.dates.updates_until.is_some() {
-            report_end(
-                "the updates",
-                [&before.updates_until(), &after.updates_until()],
-                &TimeZone::UTC,
-            );
-        }
-        let in_use = before.seats().in_use();
-        if before.kind() == "activation" && after.kind() != "activation" && in_use != Some(0) {
-            let in_use = text(in_use);
-            remark(&format!(
-                "Activations ended: {in_use}. Applications that have not kept the key ask for it again, even if you \
-                 move the license back to its former plan."
-            ));
-        }
-        Ok(after)
+        let call = api::change_license(license, require_change(&body)?);
+        let change = Change::new(license, json!({"update": body}), call);
+        self.previewed.run(client, output, change, report).await
     }
 }

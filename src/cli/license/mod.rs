@@ -10,10 +10,12 @@ mod loans;
 mod losses;
 mod meter_periods;
 mod meters;
+mod preview;
 mod remove_user;
 mod rules;
 mod rules_import;
 mod rules_view;
+mod simple_changes;
 mod status;
 mod temporary;
 mod tickets;
@@ -42,6 +44,7 @@ use super::resource::Kind;
 use crate::client::api::{self, License, LicenseWithKey, Object};
 use crate::client::{CallError, Client};
 use change::{Create, Update};
+use simple_changes::{Reinstate, WithReason, WithoutValue};
 pub(super) use tickets::end_tickets;
 use view::KIND;
 
@@ -101,11 +104,12 @@ Examples:
 Example:
   usher license suspend lic_… --reason 'payment is overdue'")]
     Suspend(WithReason),
-    /// Reinstate a suspended license
+    /// Lift the suspensions that staff have made, and name those that remain
     #[command(after_help = "\
-Example:
-  usher license reinstate lic_…")]
-    Reinstate(Which),
+Examples:
+  usher license reinstate lic_…
+  usher license reinstate lic_… --all")]
+    Reinstate(Reinstate),
     /// Revoke a license permanently; live sessions continue until their next heartbeat
     #[command(after_help = "\
 Example:
@@ -115,10 +119,25 @@ Example:
     #[command(after_help = "\
 Examples:
   usher license extend lic_… --by 1y
-  usher license extend lic_… --until 2028-12-31
+  usher license extend lic_… --until 2028-12-31 --dry-run
 
-If the license follows a subscription, Stripe sets its end again at the next payment.")]
+If billing or a shop keeps the license, the time from --by outlasts later payments.
+An end from --until lasts only until the paid time changes.")]
     Extend(extend::Extend),
+    /// Begin a new day, month and year of a license's meters now
+    #[command(after_help = "\
+Example:
+  usher license new-period lic_…
+
+The open periods close, and the allowances are full again.")]
+    NewPeriod(WithoutValue),
+    /// Undo the last change that staff made to a license
+    #[command(after_help = "\
+Example:
+  usher license undo lic_…
+
+It undoes update, extend, suspend and reinstate, if nothing else has changed the license since.")]
+    Undo(WithoutValue),
     /// Move a license to another customer
     #[command(after_help = "\
 Example:
@@ -152,7 +171,7 @@ Example:
     #[command(after_help = "\
 Example:
   usher license end-extra-seats lic_…")]
-    EndExtraSeats(Ending),
+    EndExtraSeats(WithoutValue),
     /// Give a license a new key; by default the old key is invalid immediately and live sessions continue
     #[command(after_help = "\
 Examples:
@@ -286,19 +305,6 @@ struct Ending {
 }
 
 #[derive(Debug, Args)]
-struct WithReason {
-    #[command(flatten)]
-    which: Which,
-
-    /// The reason, which clients can read
-    #[arg(long)]
-    reason: String,
-
-    #[command(flatten)]
-    consent: Consent,
-}
-
-#[derive(Debug, Args)]
 struct List {
     /// Only licenses of this customer, by id or reference
     #[arg(long)]
@@ -351,8 +357,10 @@ impl Verb {
             Self::Meter(verb) => verb.which(),
             Self::Rules(rules) => rules.which(),
             Self::Activation(verb) => verb.which(),
-            Self::Show(which) | Self::Reinstate(which) | Self::Move { which, .. } => which,
-            Self::EndExtraSeats(verb) | Self::EndPreviousKey(verb) | Self::EndSessions(verb) => &mut verb.which,
+            Self::Show(which) | Self::Move { which, .. } => which,
+            Self::Reinstate(verb) => &mut verb.which,
+            Self::EndExtraSeats(verb) | Self::NewPeriod(verb) | Self::Undo(verb) => &mut verb.which,
+            Self::EndPreviousKey(verb) | Self::EndSessions(verb) => &mut verb.which,
             Self::Extend(extend) => &mut extend.which,
             Self::ExtraSeats(extra) => &mut extra.which,
             Self::RotateKey(rotate) => &mut rotate.which,
@@ -367,17 +375,13 @@ impl Verb {
 }
 
 impl Verb {
-    /// Shows what the command takes from the license's users, and asks a person. `update` and `extend` do that
-    /// themselves.
+    /// Shows what the command takes from the license's users, and asks a person. The commands with a preview do
+    /// that themselves.
     async fn confirm(&self, client: &Client) -> Answered {
         let current = async |which: &Which| losses::current(client, &which.license).await;
         let (consequence, consent) = match self {
-            Self::Suspend(it) => (losses::of_suspension(&current(&it.which).await), it.consent),
-            Self::Revoke(it) => (losses::of_revocation(&current(&it.which).await), it.consent),
             Self::EndSessions(it) => (losses::of_ending_sessions(&current(&it.which).await), it.consent),
             Self::EndPreviousKey(it) => (losses::of_ending_previous_key(&current(&it.which).await), it.consent),
-            Self::EndExtraSeats(it) => (losses::of_extra_seats(&current(&it.which).await, 0), it.consent),
-            Self::ExtraSeats(it) => (losses::of_extra_seats(&current(&it.which).await, it.seats), it.consent),
             Self::RotateKey(it) => {
                 let (license, keeps_old_key) = (current(&it.which).await, it.old_key_until.is_some());
                 (losses::of_new_key(&license, keeps_old_key, it.end_sessions), it.consent)
@@ -440,27 +444,20 @@ impl Noun {
                 return show_key(&client, output, rotate.mail_key, rotated).await;
             }
             Verb::Show(which) => client.call(api::get_license(&which.license)).await?,
-            Verb::Update(update) => update.send(&client).await?,
-            Verb::Suspend(WithReason { which, reason, .. }) => {
-                let body = json!({"reason": reason});
-                client.call(api::suspend_license(&which.license, &body)).await?
-            }
-            Verb::Revoke(WithReason { which, reason, .. }) => {
-                let body = json!({"reason": reason});
-                client.call(api::revoke_license(&which.license, &body)).await?
-            }
-            Verb::ExtraSeats(extra) => {
-                let body = extra.body(&client).await?;
-                client.call(api::set_extra_seats(&extra.which.license, &body)).await?
-            }
-            Verb::EndExtraSeats(Ending { which, .. }) => client.call(api::end_extra_seats(&which.license)).await?,
+            Verb::Update(update) => return update.run(&client, output).await,
+            Verb::Extend(extend) => return extend.run(&client, output).await,
+            Verb::Suspend(verb) => return verb.suspend(&client, output).await,
+            Verb::Reinstate(verb) => return verb.run(&client, output).await,
+            Verb::Revoke(verb) => return verb.revoke(&client, output).await,
+            Verb::ExtraSeats(extra) => return extra.run(&client, output).await,
+            Verb::EndExtraSeats(verb) => return verb.end_extra_seats(&client, output).await,
+            Verb::NewPeriod(verb) => return verb.new_period(&client, output).await,
+            Verb::Undo(verb) => return verb.undo(&client, output).await,
             Verb::EndPreviousKey(Ending { which, .. }) => client.call(api::end_previous_key(&which.license)).await?,
             Verb::EndSessions(Ending { which, .. }) => client
                 .call(api::end_license_sessions(&which.license))
                 .await
                 .inspect(explain_count)?,
-            Verb::Reinstate(which) => client.call(api::reinstate_license(&which.license)).await?,
-            Verb::Extend(extend) => extend.send(&client).await?,
             Verb::Move { which, customer } => {
                 let before = client.call(api::get_license(&which.license)).await?;
                 let body = json!({"customer": customer});

@@ -6,6 +6,7 @@ use anyhow::Context;
 use serde_json::json;
 
 use super::units_view::{Shown, holders_table, units_table};
+use super::view::beyond_reason;
 use crate::cli::cells::{cell, minute, state};
 use crate::cli::failure::Failure;
 use crate::cli::output::{Cell, Output, Style, remark, remark_all};
@@ -36,6 +37,7 @@ pub(super) async fn show(
             ("product", cell(answer.product())),
             ("status", status(&answer)),
             ("reason", cell(answer.reason())),
+            ("suspensions", beyond_reason(&answer.suspensions())),
             ("ends", minute(answer.expires_at())),
             ("late period until", minute(answer.late_until())),
             ("renew at", cell(answer.renewal_url())),

@@ -3,13 +3,14 @@
 use clap::Args;
 use serde_json::{Value, json};
 
+use super::preview::{Change, Previewed};
 use super::{Which, time_zone};
+use crate::cli::Answered;
 use crate::cli::consequence::Consent;
-use crate::cli::output::Cell;
+use crate::cli::output::Output;
 use crate::cli::parse;
 use crate::cli::request_body::set;
-use crate::client::api::License;
-use crate::client::{CallError, Client};
+use crate::client::{CallError, Client, api};
 
 #[derive(Debug, Args)]
 pub(super) struct ExtraSeats {
@@ -18,19 +19,26 @@ pub(super) struct ExtraSeats {
 
     /// The number of seats in addition to the license's own or its plan's
     #[arg(long, value_name = "N")]
-    pub(super) seats: u32,
+    seats: u32,
 
     /// When they end: a date, a time, or a duration from now
     #[arg(long, value_name = "TIME", value_parser = parse::license_until)]
     until: parse::LicenseDate,
 
     #[command(flatten)]
-    pub(super) consent: Consent,
+    previewed: Previewed,
 }
 
 impl ExtraSeats {
-    pub(super) async fn body(&self, client: &Client) -> Result<Value, CallError> {
-        Ok(json!({"seats": self.seats, "until": time_zone::resolve(client, Some(self.until)).await?}))
+    pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
+        let license = &self.which.license;
+        let body = json!({"seats": self.seats, "until": time_zone::resolve(client, Some(self.until)).await?});
+        let change = Change::new(
+            license,
+            json!({"extra_seats": body}),
+            api::set_extra_seats(license, &body),
+        );
+        self.previewed.run(client, output, change, |_| {}).await
     }
 }
 
@@ -66,10 +74,4 @@ impl RotateKey {
         set(&mut body, "end_sessions", self.end_sessions.then_some(true));
         Ok(body)
     }
-}
-
-/// The last characters of the previous key; empty unless that key still works.
-pub(super) fn previous_key(item: &License) -> Cell {
-    let hint = item.previous_key().key_hint();
-    Cell::new(if hint.is_empty() { hint } else { format!("…{hint}") })
 }

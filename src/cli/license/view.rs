@@ -1,12 +1,12 @@
 //! How licenses are shown.
 
-use super::{billing, temporary};
+use super::billing;
 use crate::cli::cells::{cell, end, entitlements, joined, minute, span, state};
 use crate::cli::output::{Cell, Style};
 use crate::cli::resource::Kind;
 use crate::cli::seat_kind::of_sessions;
 use crate::cli::unit_flags::counts;
-use crate::client::api::{License, LicenseWithKey, Object};
+use crate::client::api::{License, LicenseWithKey, Object, Suspension};
 
 pub(super) const KIND: Kind<License> = Kind {
     columns: &[
@@ -21,11 +21,12 @@ pub(super) const KIND: Kind<License> = Kind {
     lines: &[
         ("license", |item| cell(item.id())),
         ("license key", key),
-        ("previous key", temporary::previous_key),
+        ("previous key", previous_key),
         ("previous key ends", |item| minute(item.previous_key().until())),
         ("status", |item| state(item.status())),
         ("billing", billing::line),
         ("reason", |item| cell(item.reason())),
+        ("suspensions", |item| beyond_reason(&item.suspensions())),
         ("customer", |item| cell(item.customer().name())),
         ("customer id", |item| cell(item.customer().id())),
         ("plan", |item| Cell::new(plan(item))),
@@ -51,6 +52,11 @@ pub(super) const KIND: Kind<License> = Kind {
         ("late period", |item| span(item.late_seconds())),
         ("updates until", |item| minute(item.updates_until())),
         ("updates from first use", |item| span(item.updates_seconds())),
+        ("sold by", seller),
+        ("origin of end", |item| cell(item.origins().end().text())),
+        ("origin of plan", |item| cell(item.origins().plan().text())),
+        ("origin of seats", |item| cell(item.origins().seats().text())),
+        ("origin of updates", |item| cell(item.origins().updates().text())),
         ("redeemable", |item| cell(item.redeemable().map(|_| "yes".to_owned()))),
         ("own entitlements", |item| entitlements(&item.entitlements())),
         ("created", |item| minute(item.created_at())),
@@ -67,6 +73,34 @@ fn key(item: &License) -> Cell {
         "" => Cell::new(format!("…{}", item.key_hint())),
         key => Cell::new(key).styled(Style::Strong),
     }
+}
+
+/// The last characters of the previous key; empty unless that key still works.
+fn previous_key(item: &License) -> Cell {
+    let hint = item.previous_key().key_hint();
+    Cell::new(if hint.is_empty() { hint } else { format!("…{hint}") })
+}
+
+pub(super) fn suspensions(all: &[Suspension]) -> Cell {
+    let sentence = |it: &Suspension| match it.overridden() {
+        Some(true) => format!("{} Staff have overridden this.", it.text()),
+        _ => it.text(),
+    };
+    Cell::new(all.iter().map(sentence).collect::<Vec<_>>().join(" "))
+}
+
+/// The suspensions without that of a person, whose note is the license's reason.
+pub(super) fn beyond_reason(all: &[Suspension]) -> Cell {
+    suspensions(&all[usize::from(all.first().is_some_and(|it| it.cause() == "staff"))..])
+}
+
+fn seller(item: &License) -> Cell {
+    Cell::new(match item.origins().seller().as_str() {
+        "subscription" => "a subscription",
+        "one_time" => "a one-time payment",
+        "shop" => "another shop",
+        other => other,
+    })
 }
 
 fn nonzero(count: Option<u64>) -> Cell {

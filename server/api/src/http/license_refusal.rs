@@ -1,5 +1,7 @@
 //! Words a rejection to suit the kind of license. The application's user and support staff see the same text.
 
+use std::sync::Arc;
+
 use ledger::Ledger;
 use ledger::catalogue::LicenseStatus;
 use ledger::id::LicenseId;
@@ -10,6 +12,7 @@ use super::code::Code;
 use super::meter::limit_reached;
 use super::problem::ApiError;
 use super::rejection::license_expired;
+use super::suspension::Suspension;
 use crate::counting::LicenseKind;
 use crate::time_zone;
 
@@ -71,18 +74,29 @@ pub fn worded(
                 rejection.clone().into()
             }
         },
-        // At a site, refer the user to the license administrator, not the vendor: the site manages its pools. A pool is
-        // also suspended when a new grant omits its license.
+        // At a site, refer the user to the license administrator, not the vendor: the site manages its pools.
         Rejection::LicenseRevoked { ref reason, .. } if ledger.site().is_some() => {
             let detail = format!("The license was revoked: {reason}. Ask your license administrator for a new key.");
             ApiError::new(Code::LicenseRevoked, detail)
         }
-        Rejection::LicenseSuspended { ref reason, .. } if ledger.site().is_some() => {
-            let detail = format!("The license is suspended: {reason}. Ask your license administrator.");
-            ApiError::new(Code::LicenseSuspended, detail)
-        }
+        Rejection::LicenseSuspended {
+            ref reason,
+            ref renewal_url,
+        } => match suspended(ledger, license, reason, portal) {
+            Some(detail) if ledger.site().is_some() => ApiError::new(Code::LicenseSuspended, detail),
+            Some(detail) => ApiError::new(Code::LicenseSuspended, detail).renewal_url(renewal_url.as_deref()),
+            None => rejection.clone().into(),
+        },
         _ => rejection.clone().into(),
     }
+}
+
+/// Words each suspension of a license. Returns `None` for an earlier refusal, whose suspension the license no longer has.
+fn suspended(ledger: &Ledger, id: LicenseId, reason: &Arc<str>, portal: impl Fn() -> Option<String>) -> Option<String> {
+    let refused = LicenseStatus::Suspended { reason: reason.clone() };
+    let all = Suspension::active(ledger, ledger.license(id).filter(|license| license.status == refused)?);
+    let sentences = all.iter().map(|it| it.for_user(ledger.site().is_some(), &portal));
+    Some(sentences.collect::<Vec<_>>().join(" "))
 }
 
 /// At a site, finds a revoked pool that still holds seats of the same allotment as `pool`. Returns its customer's name.

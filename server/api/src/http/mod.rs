@@ -30,6 +30,7 @@ pub mod seat_text;
 pub mod sharing_refusals;
 pub mod sort_key;
 pub mod sorted_page;
+pub mod suspension;
 pub mod text;
 pub mod time;
 pub(crate) mod trace;

@@ -91,7 +91,7 @@ impl From<Rejection> for ApiError {
                     .renewal_url(renewal_url.as_deref())
             }
             Rejection::LicenseSuspended { reason, renewal_url } => {
-                let detail = format!("The license is suspended: {reason}. Ask the vendor to reinstate it.");
+                let detail = format!("The license is suspended: {reason}. Ask the vendor.");
                 Self::new(Code::LicenseSuspended, detail).renewal_url(renewal_url.as_deref())
             }
             Rejection::LicenseRevoked { reason, renewal_url } => {

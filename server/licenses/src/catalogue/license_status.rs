@@ -12,7 +12,7 @@ use utoipa::ToSchema;
 pub enum Status {
     /// The license can be used, perhaps in its late period.
     Active,
-    /// The license is suspended and can be reinstated.
+    /// The license is suspended. Its `suspensions` say why.
     Suspended,
     /// The license was permanently revoked.
     Revoked,

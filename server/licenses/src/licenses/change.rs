@@ -6,16 +6,14 @@ use ledger::catalogue::{Dates, FirstUse, License as Row, LicenseSetting, PutLice
 use ledger::command::Command;
 use ledger::id::LicenseId;
 use ledger::outcome::{Kind, Rejection};
-use ledger::sale::Cause;
 use ledger::time::Span;
 use ledger::write::Write;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
-use usher_api::http::extract::{InPath, Json, MaybeJson};
+use usher_api::http::extract::{InPath, Json};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
-use usher_api::http::request_body::{Nothing, ReasonRequest};
 use usher_api::http::resource::{Edit, Resource, SeenVersion};
 use usher_api::http::text::{EntitlementName, Handle};
 use usher_api::http::time::{Timestamp, end};
@@ -34,7 +32,7 @@ use crate::catalogue::plans::TRIES_MAX;
 #[serde(deny_unknown_fields)]
 pub(crate) struct LicenseChange {
     /// The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
-    if_version: Option<u32>,
+    pub(super) if_version: Option<u32>,
     /// Another plan of the same product. If the new plan has the other kind of seat (floating or activation), all seats
     /// are freed and applications acquire again.
     plan: Option<Handle>,
@@ -64,6 +62,14 @@ pub(crate) struct LicenseChange {
     updates_until: Edit<Timestamp>,
     /// Whether any holder of the key can move the license to their own account. The customer's people then do not see it.
     redeemable: Option<bool>,
+}
+
+/// The version of a license that the caller has read.
+#[derive(Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ExpectedVersion {
+    /// If the current version differs, the call fails with a conflict. Same as `If-Match`.
+    pub(super) if_version: Option<u32>,
 }
 
 pub(super) fn edit_end<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Edit<Timestamp>, D::Error> {
@@ -119,7 +125,12 @@ pub(super) async fn apply_to_current(
 
 impl LicenseChange {
     /// Returns the command, and whether it depends on the license's values as they were read.
-    fn command(&self, api: &Api, id: LicenseId, if_version: Option<u32>) -> Result<(Command, bool), ApiError> {
+    pub(super) fn command(
+        &self,
+        api: &Api,
+        id: LicenseId,
+        if_version: Option<u32>,
+    ) -> Result<(Command, bool), ApiError> {
         let read = |ledger: &Ledger| Some((ledger.license(id)?.clone(), ledger.dates(id)));
         let (license, before) = api.cluster().ledger(read).ok_or_else(|| not_found(Kind::License))?;
         let find = |plan: &Handle| api.cluster().ledger(|ledger| plan_of_request(ledger, plan));
@@ -191,87 +202,8 @@ impl LicenseChange {
     }
 }
 
-/// Suspend a license. Live sessions continue until their next heartbeat.
-#[utoipa::path(
-    post, path = "/licenses/{id}/suspend", tag = "licenses", request_body = ReasonRequest,
-    params(("id" = String, Path, description = "The license's id.")),
-    responses((status = 200, description = "The updated license.", body = License)),
-    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
-)]
-pub(crate) async fn suspend_license(
-    State(api): State<Api>,
-    caller: Caller,
-    InPath(text): InPath,
-    request: Json<ReasonRequest>,
-) -> Result<Resource<License>, ApiError> {
-    let license = named(&api, &caller, &text).await?;
-    let reason = request.value.reason.into();
-    let is_withdrawn = |ledger: &Ledger| Some(ledger.suspended_for(ledger.license(license)?) == [Cause::Batch]);
-    if api.cluster().ledger(is_withdrawn) == Some(true) {
-        // A person's suspension replaces that of the batch, so that reinstating the batch does not lift it.
-        api.propose(caller.one_of_many(&api, Command::ReinstateLicense { license }))
-            .await?;
-    }
-    apply(
-        &api,
-        &caller,
-        &request.bytes,
-        license,
-        Command::SuspendLicense { license, reason },
-    )
-    .await
-}
-
-/// Reinstate a suspended license.
-#[utoipa::path(
-    post, path = "/licenses/{id}/reinstate", tag = "licenses",
-    params(("id" = String, Path, description = "The license's id.")),
-    responses((status = 200, description = "The updated license.", body = License)),
-    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
-)]
-pub(crate) async fn reinstate_license(
-    State(api): State<Api>,
-    caller: Caller,
-    InPath(text): InPath,
-    request: MaybeJson<Nothing>,
-) -> Result<Resource<License>, ApiError> {
-    let license = named(&api, &caller, &text).await?;
-    apply(
-        &api,
-        &caller,
-        &request.bytes,
-        license,
-        Command::ReinstateLicense { license },
-    )
-    .await
-}
-
-/// Revoke a license permanently. Live sessions continue until their next heartbeat.
-#[utoipa::path(
-    post, path = "/licenses/{id}/revoke", tag = "licenses", request_body = ReasonRequest,
-    params(("id" = String, Path, description = "The license's id.")),
-    responses((status = 200, description = "The updated license.", body = License)),
-    extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
-)]
-pub(crate) async fn revoke_license(
-    State(api): State<Api>,
-    caller: Caller,
-    InPath(text): InPath,
-    request: Json<ReasonRequest>,
-) -> Result<Resource<License>, ApiError> {
-    let license = named(&api, &caller, &text).await?;
-    let reason = request.value.reason.into();
-    apply(
-        &api,
-        &caller,
-        &request.bytes,
-        license,
-        Command::RevokeLicense { license, reason },
-    )
-    .await
-}
-
-async fn apply(
+/// Proposes a change, and returns the license.
+pub(super) async fn apply(
     api: &Api,
     caller: &Caller,
     content: &[u8],

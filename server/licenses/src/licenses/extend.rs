@@ -2,9 +2,12 @@
 
 use axum::extract::State;
 use ledger::Ledger;
+use ledger::catalogue::License as Row;
 use ledger::command::Command;
 use ledger::id::LicenseId;
 use ledger::outcome::Kind;
+use ledger::sale::{PaidFor, StateLicense, Statement};
+use ledger::time::At;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -20,19 +23,24 @@ use utoipa::ToSchema;
 
 use super::change::apply_to_current;
 use super::view::{License, named};
+use super::{new_period, version_5};
 
-/// A new end. Give one of the two fields.
+/// A new end. Give `expires_at` or `by`.
 #[derive(Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Extension {
     /// When the license expires; `null` means never. The new end can be earlier than the current one. A date without a
-    /// time means its last moment in the vendor's time zone.
+    /// time means its last moment in the vendor's time zone. If billing or a shop keeps the license, this end lasts until
+    /// the paid time changes.
     #[serde(default)]
     #[schema(value_type = Option<Timestamp>)]
     expires_at: Edit<End>,
     /// A duration such as `1y`, `6mo` or `30d`. It counts from the current end, or from now if that has passed. The end
-    /// of a month stays the end of a month.
+    /// of a month stays the end of a month. If billing or a shop keeps the license, the time outlasts later payments.
     by: Option<Handle>,
+    /// Also begin a new day, month and year of the license's meters now.
+    #[serde(default)]
+    new_period: bool,
 }
 
 /// Change when a license expires: to a later or earlier date, or by a duration.
@@ -49,27 +57,54 @@ pub(crate) async fn extend_license(
     request: MaybeJson<Extension>,
 ) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    let command = || match (&request.value.expires_at, &request.value.by) {
-        (Edit::Keep, None) => Err(ApiError::field(
-            "expires_at",
-            "missing; give a date, null for no end, or `by`",
-        )),
-        (Edit::Keep, Some(by)) => Ok((api.cluster().ledger(|ledger| renewal(&api, ledger, license, by))?, true)),
-        (_, Some(_)) => Err(ApiError::field("by", "give this or `expires_at`, not both")),
-        (end, None) => {
-            let expires_at = end.clone().apply(None).map(|end| end.at(&api.time_zone()));
-            Ok((Command::ExtendLicense { license, expires_at }, false))
-        }
+    let command = || {
+        let command = api
+            .cluster()
+            .ledger(|ledger| request.value.command(&api, ledger, license))?;
+        Ok((command, request.value.by.is_some()))
     };
     apply_to_current(&api, caller, &request.bytes, license, command).await
 }
 
-fn renewal(api: &Api, ledger: &Ledger, id: LicenseId, by: &str) -> Result<Command, ApiError> {
+impl Extension {
+    pub(super) fn command(&self, api: &Api, ledger: &Ledger, id: LicenseId) -> Result<Command, ApiError> {
+        let license = ledger.license(id).ok_or_else(|| not_found(Kind::License))?;
+        let new_period = self.new_period.then(|| new_period::statement(ledger, id)).transpose();
+        let new_period = new_period.map_err(|problem| ApiError::field("new_period", problem))?;
+        let (statement, if_version) = match (&self.expires_at, &self.by) {
+            (Edit::Keep, None) => {
+                let problem = "missing; give a date, null for no end, or `by`";
+                return Err(ApiError::field("expires_at", problem));
+            }
+            (Edit::Keep, Some(by)) => {
+                let (until, by) = renewal(api, ledger, license, by)?;
+                if let Some(command) = version_5::renewal(ledger, license, until).filter(|_| !self.new_period) {
+                    return Ok(command);
+                }
+                (Statement::Extend { until, by }, Some(license.version))
+            }
+            (_, Some(_)) => return Err(ApiError::field("by", "give this or `expires_at`, not both")),
+            (end, None) => {
+                let expires_at = end.clone().apply(None).map(|end| end.at(&time_zone::of(ledger)));
+                if !self.new_period {
+                    return Ok(Command::ExtendLicense {
+                        license: id,
+                        expires_at,
+                    });
+                }
+                (Statement::End(expires_at), None)
+            }
+        };
+        Ok(StateLicense::new(id, if_version, [statement].into_iter().chain(new_period).collect()).into())
+    }
+}
+
+/// Returns the new end, and what kind of time leads to it.
+fn renewal(api: &Api, ledger: &Ledger, license: &Row, by: &str) -> Result<(At, PaidFor), ApiError> {
     let refuse = |fault| ApiError::field("by", format!("it {fault}"));
     let by = pasted::term(by).map_err(refuse)?;
-    let license = ledger.license(id).ok_or_else(|| not_found(Kind::License))?;
     let Some(end) = license.expires_at else {
-        let problem = match ledger.dates(id).term {
+        let problem = match ledger.dates(license.id).term {
             Some(_) => "the license's term starts with its first use; extend it afterwards, or give it an end date",
             None => "the license never ends; to limit it, give it an end date",
         };
@@ -79,9 +114,26 @@ fn renewal(api: &Api, ledger: &Ledger, id: LicenseId, by: &str) -> Result<Comman
         return Err(ApiError::field("by", problem));
     }
     let end = pasted::after(Timestamp(end.max(ledger.at())).into(), by, &time_zone::of(ledger)).map_err(refuse)?;
-    Ok(Command::RenewLicense {
-        license: id,
-        if_version: license.version,
-        expires_at: Timestamp::try_from(end).map_err(ApiError::internal)?.0,
-    })
+    Ok((Timestamp::try_from(end).map_err(ApiError::internal)?.0, paid_for(by)))
+}
+
+fn paid_for(duration: jiff::Span) -> PaidFor {
+    match duration.get_months() % 12 {
+        _ if !duration.years(0).months(0).is_zero() => PaidFor::Date,
+        0 => PaidFor::Years,
+        _ => PaidFor::Months,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_whole_months_and_years_begin_periods() {
+        use PaidFor::{Date, Months, Years};
+        let kinds =
+            ["1y", "12mo", "1mo", "1y 6mo", "30d", "365d", "1y 1d"].map(|by| paid_for(pasted::term(by).unwrap()));
+        assert_eq!(kinds, [Years, Years, Months, Months, Date, Date, Date]);
+    }
 }

@@ -11,13 +11,20 @@ mod end_sessions;
 mod extend;
 pub(crate) mod ghosts;
 pub mod list;
+pub mod losses;
 mod move_license;
+mod new_period;
+mod origins;
+mod preview;
 pub mod recorded_hosts;
 pub(crate) mod rotate_key;
 pub mod statistics;
+mod status;
 pub(crate) mod temporary;
 mod time_zone;
+mod undo;
 pub mod unused;
+mod version_5;
 pub mod view;
 
 use usher_api::Api;
@@ -33,10 +40,13 @@ pub fn routes() -> Routes<Api> {
         .protected(routes!(list::create_license), staff(Operator))
         .protected(routes!(list::get_license), staff(Auditor).members(Page))
         .protected(routes!(change::change_license), staff(Operator))
-        .protected(routes!(change::suspend_license), staff(Operator))
-        .protected(routes!(change::reinstate_license), staff(Operator))
-        .protected(routes!(change::revoke_license), staff(Operator))
+        .protected(routes!(status::suspend_license), staff(Operator))
+        .protected(routes!(status::reinstate_license), staff(Operator))
+        .protected(routes!(status::revoke_license), staff(Operator))
         .protected(routes!(extend::extend_license), staff(Operator))
+        .protected(routes!(new_period::begin_new_period), staff(Operator))
+        .protected(routes!(undo::undo_license_change), staff(Operator))
+        .protected(routes!(preview::preview_license_change), staff(Operator))
         .protected(routes!(move_license::move_license), staff(Operator))
         .protected(routes!(time_zone::get_time_zone), staff(Auditor).members(Page).without_quorum())
         .protected(routes!(time_zone::set_time_zone), staff(Owner))

@@ -3,6 +3,7 @@
 use axum::extract::State;
 use ledger::catalogue;
 use ledger::command::Command;
+use ledger::id::LicenseId;
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -30,6 +31,14 @@ pub(crate) struct NewExtraSeats {
     until: End,
 }
 
+impl NewExtraSeats {
+    pub(super) fn command(&self, api: &Api, license: LicenseId) -> Command {
+        let (seats, until, if_version) = (self.seats, self.until.at(&api.time_zone()), self.if_version);
+        let extra = catalogue::ExtraSeats { license, seats, until };
+        Command::SetExtraSeats { extra, if_version }
+    }
+}
+
 /// Give a license extra seats until a date. They replace any existing extra seats, and end automatically.
 #[utoipa::path(
     post, path = "/licenses/{id}/extra-seats", tag = "licenses", request_body = NewExtraSeats,
@@ -44,14 +53,7 @@ pub(crate) async fn set_extra_seats(
     request: Json<NewExtraSeats>,
 ) -> Result<Resource<License>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    let NewExtraSeats {
-        if_version,
-        seats,
-        until,
-    } = request.value;
-    let until = until.at(&api.time_zone());
-    let extra = catalogue::ExtraSeats { license, seats, until };
-    let command = Command::SetExtraSeats { extra, if_version };
+    let command = request.value.command(&api, license);
     caller.change(&api, &request.bytes, command).await?;
     shown(&api, &caller, license)
 }

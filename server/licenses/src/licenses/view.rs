@@ -16,12 +16,14 @@ use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
+use usher_api::http::suspension::Suspension;
 use usher_api::http::time::Timestamp;
 use usher_api::license_billing::BillingSummary;
 use usher_api::site_notices::Granted;
 use utoipa::ToSchema;
 
 use super::dates::FurtherDates;
+use super::origins::Origins;
 use crate::catalogue::entitlements::EntitlementsBody;
 use crate::catalogue::license_status::Status;
 use crate::catalogue::plan_terms::Holder;
@@ -45,6 +47,11 @@ pub struct License {
     status: Status,
     /// The operator's reason for the suspension or revocation.
     reason: Option<String>,
+    /// Why the license is suspended. Staff who read one license also get those that are overridden. Omitted if there
+    /// are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    suspensions: Vec<Suspension>,
     /// The start of the license.
     starts_at: Timestamp,
     /// When the license expires; `null` means never.
@@ -92,6 +99,12 @@ pub struct License {
     /// The longest loan in days, from the entitlement `usher.borrow_days`. Missing if seats cannot be borrowed.
     #[serde(skip_serializing_if = "Option::is_none")]
     borrow_days: Option<u64>,
+    /// Where the end, the plan, the seats and the updates come from. Omitted in lists, and if only staff keep the license.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    origins: Option<Origins>,
+    /// Whether the last change can be undone. Omitted in lists, and for a customer's members.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    can_undo: Option<bool>,
     created_at: Timestamp,
     /// Starts at 1 and increases with every change. Also sent as `ETag`.
     version: u32,
@@ -236,6 +249,7 @@ impl License {
             customer_email: customer.email.as_deref().map(str::to_owned),
             status: Status::of(ledger, license),
             reason: reason(&license.status),
+            suspensions: Suspension::active(ledger, license),
             starts_at: Timestamp(license.starts_at),
             expires_at: license.expires_at.map(Timestamp),
             dates: FurtherDates::of(ledger, license),
@@ -284,6 +298,8 @@ impl License {
                 .filter(|count| *count > 0),
             entitlements: EntitlementsBody(license.entitlements.clone().into()),
             borrow_days: Some(ledger.borrow_days(license.id)).filter(|days| *days > 0),
+            origins: None,
+            can_undo: None,
             created_at: Timestamp(license.created_at),
             version: license.version,
         })
@@ -303,10 +319,18 @@ pub fn reason(status: &LicenseStatus) -> Option<String> {
 
 /// The license from this node's ledger.
 pub(crate) fn shown(api: &Api, caller: &Caller, id: LicenseId) -> Result<Resource<License>, ApiError> {
-    let license = License {
-        site_notices: api.site_notices(caller, Granted::License(id)),
-        ..view(api, id)?
+    let read = |ledger: &Ledger| {
+        let row = ledger.license(id)?;
+        let mut license = License::of(api, ledger, row)?;
+        license.origins = Origins::of(ledger, row);
+        if caller.customer().is_none() {
+            license.suspensions = Suspension::all(ledger, row);
+            license.can_undo = Some(ledger.last_change(id).is_some());
+        }
+        Some(license)
     };
+    let mut license = api.cluster().ledger(read).ok_or_else(|| not_found(Kind::License))?;
+    license.site_notices = api.site_notices(caller, Granted::License(id));
     let version = license.version;
     Ok(Resource::at_version(license, version))
 }

@@ -6,6 +6,7 @@ mod meters;
 mod names;
 pub(crate) mod record;
 mod sharing;
+mod statements;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

@@ -421,6 +421,7 @@ fn assignee(command: &Command) -> Option<String> {
 fn reason(command: &Command) -> Option<String> {
     match command {
         Command::SuspendLicense { reason, .. } | Command::RevokeLicense { reason, .. } => Some(reason.to_string()),
+        Command::StateLicense(state) => Some(super::statements::stated(state)),
         Command::AllowUserToken(allow) => Some(user_token(allow)),
         Command::Borrow(borrow) => Some(format!("{} until {}", borrow.session.public(), Timestamp(borrow.until))),
         Command::ExtendTrial {

@@ -120,9 +120,7 @@ pub(super) fn for_user(cause: Cause<'_>, now: Option<Now>) -> Vec<String> {
         Cause::Expired => steps(&["The license has expired. Its page shows how to renew it; the key stays the same."]),
         Cause::TrialEnded => steps(&["Buy a license, and enter its key."]),
         Cause::NotStarted => steps(&["The license has not started yet. Its page shows the first day."]),
-        Cause::Suspended => {
-            steps(&["The license is suspended. Its page shows the reason, and the vendor can reinstate it."])
-        }
+        Cause::Suspended => steps(&["The license is suspended. Its page shows why. The vendor can help."]),
         Cause::Revoked => {
             steps(&["The license has been revoked, and its key never works again. You need another license."])
         }
@@ -162,7 +160,7 @@ pub(super) fn for_staff(cause: Cause<'_>, now: Now, rule: Option<u32>, kept: Opt
         Cause::NotStarted => {
             steps(&["The license has not started yet: if it is needed now, create one that starts earlier."])
         }
-        Cause::Suspended => steps(&["The license is suspended: reinstate it when the reason is resolved."]),
+        Cause::Suspended => steps(&["The license is suspended. Its page shows each cause; reinstating lifts those of staff."]),
         Cause::Revoked => steps(&["The license was revoked: create a new one."]),
         Cause::NoSeats | Cause::SeatsInUse if is_available => steps(&[
             "A seat is free now: the application gets it when it tries again.",
