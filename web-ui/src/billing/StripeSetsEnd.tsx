@@ -4,7 +4,8 @@ import { Callout } from '../ui/Callout';
 export function StripeSetsEnd({ title = 'This license follows a subscription' }: { title?: string }) {
   return (
     <Callout tone="warn" title={title}>
-      Stripe sets the date again at the next payment or cancellation. To give free time, do it in Stripe.
+      If you set a date, Stripe sets the date again at the next payment. To give time that lasts, extend the license on
+      its page by a month or a year.
     </Callout>
   );
 }

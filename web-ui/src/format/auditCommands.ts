@@ -20,6 +20,8 @@ const COMMANDS: { [name: string]: { action?: string; done?: string } } = {
   reinstate_license: { action: 'reinstate a license', done: 'License reinstated' },
   revoke_license: { action: 'revoke a license', done: 'License revoked' },
   renew_license: { action: 'renew a license' },
+  state_license: { action: 'change a license', done: 'License updated' },
+  undo_change: { action: 'undo a change of a license', done: 'Change of a license undone' },
   move_license: { action: 'move a license to another customer', done: 'License moved to another customer' },
   extend_license: { action: "change a license's end date", done: 'License end date changed' },
   set_extra_seats: { action: 'set extra seats', done: 'Extra seats set' },

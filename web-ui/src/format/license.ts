@@ -38,3 +38,9 @@ export function overdueText({ status, overdue, expires_at, late_seconds }: Licen
   const last = new Date(Date.parse(expires_at) + (late_seconds ?? 0) * 1000).toISOString();
   return `The license ended on ${dateText(expires_at)}. It works until ${dateText(last)}, and then stops unless it is renewed.`;
 }
+
+/** Why a license is suspended or revoked: what staff wrote, and a sentence for each other cause. */
+export function reasonText({ reason, suspensions = [] }: License) {
+  const active = suspensions.filter(({ overridden }) => !overridden);
+  return active.length > 0 ? active.map(({ note, text }) => note ?? text).join(' · ') : reason;
+}

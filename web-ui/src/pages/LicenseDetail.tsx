@@ -13,7 +13,7 @@ import { LicenseEnd } from '../billing/LicenseEnd';
 import { ActivationsPlot } from '../computers/ActivationsPlot';
 import { Computers } from '../computers/Computers';
 import { billingText } from '../format/billing';
-import { furtherDates, overdueText, waitingTerm } from '../format/license';
+import { furtherDates, overdueText, reasonText, waitingTerm } from '../format/license';
 import { quantity } from '../format/refusal';
 import { countsComputers, isUnlimited, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
@@ -49,9 +49,6 @@ import { useDialog } from '../ui/useDialog';
 type Dialog =
   'change' | 'extra' | 'extend' | 'updates' | 'suspend' | 'revoke' | 'key' | 'assign' | 'dates' | 'move' | 'rule:new';
 
-/** The server's fixed reason for a key that was suspended with its batch. */
-const WITHDRAWN = 'this key was withdrawn before its first use';
-
 const BACK = { to: '/licenses', name: 'Licenses' } as const;
 
 export function Page() {
@@ -86,7 +83,7 @@ function Shown({ license }: { license: License }) {
       actions={<Actions license={license} onOpen={open} />}
     >
       {license.reason && license.status !== 'active' && (
-        <Callout title={license.status === 'revoked' ? 'Revoked' : 'Suspended'}>{license.reason}</Callout>
+        <Callout title={license.status === 'revoked' ? 'Revoked' : 'Suspended'}>{reasonText(license)}</Callout>
       )}
       {license.redeemable && (
         <Callout title="Not redeemed yet">
@@ -184,10 +181,14 @@ function Until({ time }: { time: string }) {
 
 function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialog) => void }) {
   const may = usePermissions();
+  const all = !license.suspensions?.some(({ source }) => source === 'staff');
   const reinstate = useSave({
     send: (_: undefined, header) =>
-      api.POST('/api/v1/licenses/{id}/reinstate', { params: { path: { id: license.id }, header } }),
-    successMessage: () => 'The license is active again.',
+      api.POST('/api/v1/licenses/{id}/reinstate', { params: { path: { id: license.id }, header }, body: { all } }),
+    successMessage: (after) =>
+      after.status === 'suspended'
+        ? `The license is still suspended. ${reasonText(after)}`
+        : 'The license is reinstated.',
   });
   if (license.status === 'revoked') return null;
   const seats = countsComputers(license) ? 'computers' : 'seats';
@@ -233,7 +234,7 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
       )}
       {license.status === 'suspended' ? (
         <Button loading={reinstate.isPending} onClick={() => reinstate.mutate(undefined)}>
-          Reinstate
+          {all ? 'Reinstate anyway' : 'Reinstate'}
         </Button>
       ) : (
         <Button variant="default" onClick={() => onOpen('suspend')}>
@@ -251,7 +252,7 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
             New key …
           </Menu.Item>
           {license.trial && <Menu.Item onClick={() => onOpen('change')}>Room for computers …</Menu.Item>}
-          {license.reason === WITHDRAWN && (
+          {license.status === 'suspended' && !license.suspensions?.some(({ cause }) => cause === 'staff') && (
             <Menu.Item onClick={() => onOpen('suspend')}>Suspend for another reason …</Menu.Item>
           )}
           {!ends && (

@@ -22,7 +22,7 @@ import { SubscriptionPanel } from '../../billing/SubscriptionPanel';
 import { ActivationsPlot } from '../../computers/ActivationsPlot';
 import { Computers } from '../../computers/Computers';
 import { billingText } from '../../format/billing';
-import { furtherDates, overdueText } from '../../format/license';
+import { furtherDates, overdueText, reasonText } from '../../format/license';
 import { money } from '../../format/price';
 import { attemptCount, quantity } from '../../format/refusal';
 import { countsComputers, isUnlimited } from '../../format/seats';
@@ -77,7 +77,7 @@ export function OneLicense({ id }: { id: string }) {
 }
 
 const WHY: { [status in License['status']]?: string } = {
-  suspended: 'This license is suspended. It cannot be used until the vendor reinstates it.',
+  suspended: 'This license is suspended. It cannot be used at present.',
   revoked: 'This license was revoked. It cannot be used any more.',
   expired: 'This license has expired. It cannot be used until it is renewed.',
   not_started: 'This license has not started yet.',
@@ -151,7 +151,7 @@ function Shown({ license }: { license: License }) {
           {license.status === 'expired' ? (
             <Renewal license={license} isAdmin={isAdmin} />
           ) : (
-            (license.reason ?? 'Ask your vendor for details.')
+            (reasonText(license) ?? 'Ask your vendor for details.')
           )}
         </Callout>
       )}
