@@ -210,3 +210,9 @@ pub struct License {
     /// Starts at 1 and increases with each change.
     pub version: u32,
 }
+
+impl License {
+    pub const fn is_revoked(&self) -> bool {
+        matches!(self.status, LicenseStatus::Revoked { .. })
+    }
+}

@@ -42,11 +42,14 @@ impl Statements {
             Statement::Suspended(cause, false) => self.suspensions.retain(|it| it.cause != cause),
             Statement::Suspend(ref note) => self.suspend(note)?,
             Statement::Reinstate { all } => self.reinstate(all)?,
-            Statement::Plan(plan) => self.set_by_staff(Sold { plan, ..self.given() }),
-            Statement::Seats(seats) => self.set_by_staff(Sold { seats, ..self.given() }),
+            Statement::Plan(plan) => self.set_by_staff(Sold { plan, ..self.present() }),
+            Statement::Seats(seats) => self.set_by_staff(Sold {
+                seats,
+                ..self.present()
+            }),
             Statement::UpdatesUntil(until) => self.set_by_staff(Sold {
                 updates_until: until.unwrap_or(At::MAX),
-                ..self.given()
+                ..self.present()
             }),
             Statement::Late(late) => self.change_gifts(|gifts| gifts.late = late),
             Statement::End(end) => {
@@ -65,7 +68,7 @@ impl Statements {
     }
 
     /// The plan, the seats and the updates that the license has.
-    fn given(&self) -> Sold {
+    fn present(&self) -> Sold {
         let terms = self.terms();
         Sold {
             plan: terms.plan,
@@ -145,7 +148,7 @@ impl Statements {
     /// Changes what was sold. The seats and the updates that staff gave follow that change.
     fn change_sold(&mut self, Context { seats_of, .. }: Context<'_>, change: impl FnOnce(&mut Self)) {
         let count = |it: Sold| it.seats.unwrap_or_else(|| seats_of(it.plan));
-        let (before, had, base_updates) = (self.sold(), count(self.given()), self.sale.updates_until);
+        let (before, had, base_updates) = (self.sold(), count(self.present()), self.sale.updates_until);
         change(self);
         if self.adds_seats() {
             self.sale.seats.get_or_insert(seats_of(self.sale.plan));
@@ -180,7 +183,7 @@ impl Statements {
             self.sale.updates_until = wanted.updates_until;
             return;
         }
-        let (sold, present) = (self.sold(), self.given());
+        let (sold, present) = (self.sold(), self.present());
         self.change_gifts(|gifts| {
             if wanted.plan != present.plan {
                 gifts.plan = Some(wanted.plan).filter(|it| *it != sold.plan);
@@ -265,7 +268,7 @@ impl Statements {
 
     /// Takes over a sale from before cluster version 6. The terms stay the same.
     fn adopt(&mut self, adoption: &Adoption, context: Context<'_>) -> Result<(), Rejection> {
-        let (present, terms, now) = (self.given(), self.terms(), context.now);
+        let (present, terms, now) = (self.present(), self.terms(), context.now);
         let end = terms.expires_at.unwrap_or(At::MAX);
         (self.sale, self.given, self.worked_until) = (adoption.sale.checked()?, None, At::default());
         let purchases = adoption.purchases.or(self.purchases.as_deref().copied());
@@ -286,8 +289,8 @@ impl Statements {
                 ..Suspension::new(cause, None)
             });
         }
-        // No payment moved a reset before, unless it followed a gap.
-        (self.periods.last, self.periods.is_shifted) = (adoption.payment, true);
+        // No renewal moved a reset before. Without meters nobody knows a reset yet, so the next one may.
+        (self.periods.last, self.periods.is_shifted) = (adoption.payment, context.has_meters);
         self.periods.is_bought = adoption.bought_at.is_some();
         // Without meters, no period is open, and those of later meters count from the purchase.
         if let Some(bought_at) = adoption.bought_at.filter(|_| !context.has_meters) {

@@ -4,6 +4,7 @@ use super::write::Change;
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::meter::rules::period::Drafts;
+use crate::time::At;
 
 /// A license's open periods with the terms from before a change. It is empty if the change cannot affect them.
 #[derive(Default)]
@@ -21,8 +22,9 @@ impl Ledger {
         let origin = self.origin_of(&change.license);
         let (ended, continued) = (self.drafts_now(change.license.id).into_iter()).partition(|(open, earlier)| {
             let mut added = new.iter().filter(|start| !old.contains(start) && start.0 != origin);
-            let ends_it =
-                |&(start, of): &_| of == open.account.period && open.account.from < start && start <= self.meta.at;
+            // A payment can be older than its license, because clocks differ. It still ends the first period.
+            let is_later = |start: At| open.account.from < start || open.account.from == origin;
+            let ends_it = |&(start, of): &_| of == open.account.period && is_later(start) && start <= self.meta.at;
             earlier.is_some() || added.any(ends_it)
         });
         OpenPeriods { ended, continued }
