@@ -89,7 +89,8 @@ def subscribed(subscription: Json, now: datetime) -> Json | None:
     sale, status = sold(subscription, recurs=True), subscription["status"]
     if status not in ("trialing", "active", "past_due"):
         # A cancellation or a pause is no refund, so the days that staff gave remain.
-        return sale and sale | {"expires_at": now.isoformat()}
+        stopped_at = subscription.get("paused_at") or subscription.get("canceled_at")
+        return sale and sale | {"expires_at": stopped_at or now.isoformat()}
     start, end = (datetime.fromisoformat(subscription["current_billing_period"][at]) for at in ("starts_at", "ends_at"))
     if status == "past_due":
         time = {"paid_until": start.isoformat(), "expires_at": min(end + MARGIN, now + GRACE).isoformat()}

@@ -163,10 +163,13 @@ def test_first_payment_after_a_resellers_term_begins_a_period(vendor: Vendor, re
     )
     usher.must("POST", "/meters/spend", {"token": seat["signed_token"], "meter": "pages", "amount": 6000})
     renew_early(vendor, ann, key)
-    for days, left in ((0, 0), (91, 6000)):
+    # Only Stripe's clock moves, so the new year is still ahead once it is paid.
+    for days, awaits_renewal in ((0, True), (91, False)):
         vendor.stripe.advance(days * DAY)
         vendor.settle()
-        assert usher.must("GET", f"/licenses/{key['license_id']}/meters")["items"][0]["left"] == left
+        [pages] = usher.must("GET", f"/licenses/{key['license_id']}/meters")["items"]
+        days_to_reset = round((seconds(pages["resets_at"]) - seconds(pages["started_at"])) / DAY)
+        assert (pages["left"], pages["awaits_renewal"], days_to_reset) == (0, awaits_renewal, 90)
 
 
 @pytest.mark.parametrize("kind", ["subscription", "invoice"])

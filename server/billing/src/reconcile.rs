@@ -153,7 +153,6 @@ impl Run {
         let (unchanged, term_end) = (sale.clone(), self.term_end());
         let bills = self.statement.as_ref().map_or_default(|it| &it.bills[..]);
         let change = if is_stated {
-            sale.forget_copies();
             let last = present.as_ref().and_then(|it| it.periods.last);
             let payments = sold::payments(&self.subscription, record, bills, term_end, last);
             let base = sold::of_subscription(record, terms.plan, terms.seats, terms.end);
@@ -161,6 +160,10 @@ impl Run {
             let statements = statements.chain([sold::of_sale(present.as_ref(), base, is_new)]);
             sold::next_change(ledger, lookup, sale.license, terms, statements.collect())
         } else {
+            if is_new && ledger.first_use(sale.license).is_some() {
+                // A subscription includes all updates, so it removes the end that a batch has set.
+                sale.updates_until = ledger.dates(sale.license).updates_until;
+            }
             let starts = Starts::of_subscription(record, bills, term_end, ledger.at());
             version_5::terms::next_change(ledger, lookup, &mut sale, terms, starts)
         };
@@ -294,6 +297,7 @@ impl Run {
             end: wanted.usable_until.unwrap_or_default(),
             updates_until: None,
             block: wanted.block,
+            is_disputed: wanted.is_disputed,
         })
     }
 
@@ -320,16 +324,12 @@ impl Run {
         let first = ledger
             .license(license)
             .map_or(LicenseSource::Subscription, |_| LicenseSource::Manual);
-        let mut sale = Sale {
+        let sale = Sale {
             subscription: Some(record.id.clone()),
             ..old
                 .as_ref()
                 .map_or_else(|| Sale::new(license, first), |old| old.value.continued())
         };
-        if ledger.first_use(license).is_some() {
-            // A subscription includes all updates, so it removes the end that a batch has set.
-            sale.updates_until = ledger.dates(license).updates_until;
-        }
         Some((sale, old.map(|old| old.revision)))
     }
 

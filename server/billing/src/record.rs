@@ -307,7 +307,7 @@ pub(crate) struct Sale {
 }
 
 /// What a license had before the first payment for it. Its plan, seats and updates are copies, as in [`Sale`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Base {
     pub(crate) plan: Option<PlanId>,
     pub(crate) seats: Option<u32>,

@@ -8,10 +8,9 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use ledger::Ledger;
-use ledger::catalogue::LicenseStatus;
 use ledger::id::{CustomerId, LicenseId};
 use ledger::outcome::Rejection;
-use ledger::sale::{self, Adoption, PaidFor, StateLicense, Statement};
+use ledger::sale::{self, Adoption, Cause, PaidFor, StateLicense, Statement};
 use ledger::time::At;
 use ledger::version::Feature;
 use tokio::task::coop::consume_budget;
@@ -21,8 +20,9 @@ use usher_node::keyed_hash::LookupKey;
 
 use crate::elsewhere;
 use crate::one_time::owned::{self, Origin};
-use crate::one_time::payment::Payment;
+use crate::one_time::payment::{Payment, PaymentState};
 use crate::record::{Record, Sale};
+use crate::settings::{OnDispute, Settings};
 use crate::sold;
 use crate::sync::Billing;
 use crate::terms::ENDLESS;
@@ -98,7 +98,10 @@ async fn commit_each<T>(
 /// The transaction that adopts a license of a subscription or of one-time payments, if that is still to be done.
 pub fn transaction(ledger: &Ledger, license: LicenseId) -> Option<Transaction> {
     let mut stored = Sale::of(ledger, license).filter(|it| it.value.has_copies() && is_possible(ledger))?;
-    let mut transaction = stating(ledger, license, Vec::from_iter(adoption(ledger, license)));
+    let statements = adoption(ledger, license)
+        .into_iter()
+        .chain(dropped_suspension(ledger, &stored.value));
+    let mut transaction = stating(ledger, license, statements.collect());
     stored.value.forget_copies();
     transaction.update(&stored);
     Some(transaction)
@@ -121,7 +124,11 @@ pub fn of_shop(ledger: &Ledger, lookup: &LookupKey, name: &str) -> Option<Transa
     let adoption = Adoption {
         sale,
         purchases: None,
-        payment: from.map(elsewhere::sale::payment_from),
+        payment: from.map(|from| sale::Payment {
+            paid_for: PaidFor::Date,
+            from,
+            until: sale.paid_until.max(from),
+        }),
         bought_at: from,
         updates_given: None,
         suspended: None,
@@ -136,7 +143,7 @@ pub fn of_shop(ledger: &Ledger, lookup: &LookupKey, name: &str) -> Option<Transa
 
 fn stating(ledger: &Ledger, id: LicenseId, statements: Vec<Statement>) -> Transaction {
     let mut transaction = Transaction::default();
-    let stands = (ledger.license(id)).is_some_and(|it| !matches!(it.status, LicenseStatus::Revoked { .. }));
+    let stands = (ledger.license(id)).is_some_and(|it| !it.is_revoked());
     if stands && !statements.is_empty() {
         transaction.license(StateLicense::new(id, None, statements).into());
     }
@@ -173,11 +180,34 @@ pub(crate) fn adoption(ledger: &Ledger, id: LicenseId) -> Option<Statement> {
     })))
 }
 
+/// The pause or the dispute that a license did not get, because it had a suspension of staff.
+fn dropped_suspension(ledger: &Ledger, sale: &Sale) -> Option<Statement> {
+    let is_by_staff = ledger
+        .suspended_for(ledger.license(sale.license)?)
+        .into_iter()
+        .any(Cause::is_staffs);
+    let state = Record::of_license(ledger, sale.license).map(|record| record.standing.state);
+    let is_disputed = || {
+        let mut payments = Payment::of_license(ledger, sale.license)
+            .into_iter()
+            .chain(Payment::added_to(ledger, sale));
+        state == Some(State::Disputed) || (sale.is_owned() && payments.any(|it| it.state == PaymentState::Disputed))
+    };
+    let cause = match state {
+        _ if !is_by_staff || sale.block.is_some() => return None,
+        Some(State::Paused) => Cause::Paused,
+        _ if Settings::of(ledger).policy.on_dispute == OnDispute::Suspend && is_disputed() => Cause::Disputed,
+        _ => return None,
+    };
+    Some(Statement::Suspended(cause, true))
+}
+
 /// The last payment of a subscription, and the time of its purchase if that is paid.
 fn payments_of(record: &Record) -> (Option<sale::Payment>, Option<At>) {
     let state = record.standing.state;
     // With a coupon, a subscription can run without any revenue.
-    let is_bought = record.has_paid || (state == State::Active && record.first_payment_at.is_none());
+    let is_bought =
+        record.has_paid || record.on_credit || (state == State::Active && record.first_payment_at.is_none());
     let is_trial = state == State::Trial || !is_bought;
     // The record does not have the payment's start. This time is after it, and before that of any later payment.
     let payment = |until: At| sale::Payment {

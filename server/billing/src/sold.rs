@@ -1,7 +1,7 @@
 //! States to the ledger what a subscription or the one-time payments of a license have bought.
 
 use ledger::Ledger;
-use ledger::catalogue::{CreateLicense, License, LicenseStatus};
+use ledger::catalogue::{CreateLicense, License};
 use ledger::document::{LicenseAction, LicenseChange};
 use ledger::id::{LicenseId, PlanId};
 use ledger::sale::{Cause, PaidFor, Payment, STATEMENTS_MAX, Sale, Seller, StateLicense, Statement, Statements};
@@ -29,9 +29,8 @@ pub(crate) fn next_change(
     terms: PaidTerms,
     mut statements: Vec<Statement>,
 ) -> Option<LicenseChange> {
-    let blocked = terms.block.and_then(Block::cause);
-    statements
-        .extend([Cause::Paused, Cause::Disputed].map(|cause| Statement::Suspended(cause, blocked == Some(cause))));
+    statements.push(Statement::Suspended(Cause::Paused, terms.block == Some(Block::Paused)));
+    statements.push(Statement::Suspended(Cause::Disputed, terms.is_disputed));
     let Some(license) = ledger.license(id) else {
         let create = CreateLicense {
             starts_at: Some(ledger.at()),
@@ -40,7 +39,7 @@ pub(crate) fn next_change(
         let license = Write::Create(create).into();
         return Some(StateLicense { license, statements }.into());
     };
-    if matches!(license.status, LicenseStatus::Revoked { .. }) {
+    if license.is_revoked() {
         return None;
     }
     if changes(ledger, license, &statements) {
@@ -114,11 +113,22 @@ pub(crate) fn payments(
     let mut payments: Vec<_> = firsts(bills).filter(is_bought).map(of_bill).collect();
     if let Some((from, price)) = record.first_payment_at.zip(record.price.as_ref())
         && payments.is_empty()
-        && !record.is_final()
+        && record.standing.usable_until > Some(from)
     {
         payments.extend(price.period_end(from).map(|until| payment(Some(price), from, until)));
     }
-    payments.retain(|it| last.is_none_or(|last| last.from <= it.from));
+    if let Some(last) = last {
+        // An adopted license knows only a time within its last payment.
+        if let Some(own) = payments
+            .iter_mut()
+            .rfind(|it| it.from <= last.from)
+            .filter(|it| it.from < last.from)
+        {
+            let until = own.until.clamp(last.from, last.until.max(last.from));
+            *own = Payment { until, ..last };
+        }
+        payments.retain(|it| last.from <= it.from);
+    }
     // The first ones have the first purchase, and the last ones the present billing day.
     if let Some(surplus) = payments.len().checked_sub(PAYMENTS_MAX) {
         payments.drain(PAYMENTS_MAX / 2..PAYMENTS_MAX / 2 + surplus);
@@ -126,13 +136,16 @@ pub(crate) fn payments(
     payments
 }
 
-/// The payment of a price for a time. A part of the price's period is no whole month or year.
+/// The payment of a price for a time. A part of the price's period is no whole month or year. An earlier price is not
+/// fetched, so the invoice's period says what it was for.
 fn payment(price: Option<&Price>, from: At, until: At) -> Payment {
     let whole = match price.map(|it| (&*it.interval, it.interval_count)) {
         Some(("year", _)) => PaidFor::Years,
         Some(("month", count)) if count.is_multiple_of(12) => PaidFor::Years,
         Some(("month", _)) => PaidFor::Months,
-        _ => PaidFor::Date,
+        Some(_) => PaidFor::Date,
+        None if from.after(PaidFor::Years.length_min()) <= until => PaidFor::Years,
+        None => PaidFor::Months,
     };
     let is_whole = from.after(whole.length_min()) <= until;
     Payment {

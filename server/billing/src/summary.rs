@@ -1,7 +1,7 @@
 //! The short state of a subscription, which is shown wherever its license is.
 
 use ledger::Ledger;
-use ledger::catalogue::{License, LicenseStatus};
+use ledger::catalogue::License;
 use ledger::document::DocumentKey;
 use ledger::id::LicenseId;
 use ledger::time::{At, Span};
@@ -25,7 +25,7 @@ pub const LOOKUP: BillingLookup = BillingLookup {
 
 fn of(ledger: &Ledger, license: &License) -> Option<BillingSummary> {
     let record = Record::of_license(ledger, license.id)?;
-    let is_revoked = matches!(license.status, LicenseStatus::Revoked { .. });
+    let is_revoked = license.is_revoked();
     let renews_at = renewal(&record, license.expires_at, ledger.at()).filter(|_| !is_revoked);
     let state = match record.standing.state {
         _ if record.is_final() => BillingState::Ended,

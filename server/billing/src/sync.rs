@@ -31,6 +31,9 @@ use crate::stripe::objects::{CLUSTER, CUSTOMER, Customer, GUEST, Metadata};
 /// How often a reconciliation is attempted if concurrent runs keep writing the record first.
 const RUNS_MAX: usize = 8;
 
+/// A run needs a few steps. One that makes more begins again, so that it cannot fill the log.
+const STEPS_MAX: usize = 16;
+
 /// Why billing could not do its work.
 #[derive(Debug, thiserror::Error)]
 pub enum BillingError {
@@ -156,7 +159,7 @@ impl Billing {
 
     /// Commits the steps of a run until it is done. Returns `None` if another run wrote the record first.
     pub(crate) async fn apply<T>(&self, step: impl Fn(&Ledger) -> Step<T>) -> Result<Option<T>, CommitError> {
-        loop {
+        for _ in 0..STEPS_MAX {
             let transaction = match self.cluster.ledger(&step) {
                 Step::Commit(transaction) => transaction,
                 Step::Done(record) => return Ok(Some(*record)),
@@ -175,6 +178,7 @@ impl Billing {
                 self.seat_buyer(license).await;
             }
         }
+        Ok(None)
     }
 
     /// Assigns a named seat to the buyer of a new license or plan, if the buyer is the customer's only member. If this

@@ -1,7 +1,7 @@
 //! The terms that a license should have according to its payments, and which plans can be sold.
 
 use ledger::Ledger;
-use ledger::catalogue::{CreateLicense, Dates, License, LicenseSetting, LicenseStatus, PutLicense};
+use ledger::catalogue::{CreateLicense, Dates, License, LicenseSetting, PutLicense};
 use ledger::document::LicenseChange;
 use ledger::id::{CustomerId, LicenseId, PlanId};
 use ledger::sale::Purchases;
@@ -34,6 +34,8 @@ pub(crate) struct PaidTerms {
     /// The end of updates; `None` if the license gets all updates.
     pub(crate) updates_until: Option<At>,
     pub(crate) block: Option<Block>,
+    /// Whether a dispute suspends the license, also if `block` is another one.
+    pub(crate) is_disputed: bool,
 }
 
 pub(crate) fn same_product(ledger: &Ledger, one: PlanId, other: PlanId) -> bool {
@@ -56,7 +58,7 @@ pub(crate) fn can_move(ledger: &Ledger, from: PlanId, to: PlanId) -> bool {
 /// lost it.
 pub(crate) fn can_continue(ledger: &Ledger, license: LicenseId, customer: CustomerId, plan: PlanId) -> bool {
     ledger.license(license).is_none_or(|license| {
-        let is_revoked = matches!(license.status, LicenseStatus::Revoked { .. });
+        let is_revoked = license.is_revoked();
         license.customer == customer && can_move(ledger, license.plan, plan) && !is_revoked
     })
 }

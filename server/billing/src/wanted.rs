@@ -113,6 +113,8 @@ pub(crate) struct Wanted {
     /// The license's end; `None` if the subscription never gives a right to a license.
     pub(crate) usable_until: Option<At>,
     pub(crate) block: Option<Block>,
+    /// Whether a dispute suspends the license, also if `block` is another one.
+    pub(crate) is_disputed: bool,
     /// Whether a refunded period still counts as paid because of [`OnRefund::Keep`].
     pub(crate) is_goodwill: bool,
     /// A message about an unclear case that a person should decide.
@@ -344,6 +346,7 @@ pub(crate) fn wanted(
         paid_until,
         usable_until: until.map(|until| until.min(cancels_at.unwrap_or(At::MAX))),
         block,
+        is_disputed: suspension.is_some(),
         is_goodwill,
         doubt: doubt.filter(|_| !reversed),
     })

@@ -217,13 +217,12 @@ fn can_buy(ledger: &Ledger, id: LicenseId) -> bool {
     if let Some(purchase) = Payment::of_license(ledger, id) {
         return !purchase.is_valid();
     }
-    match Record::of_license(ledger, id) {
-        Some(record) => record.is_final() && record.paid_until <= record.ended_at.max(Some(ledger.at())),
-        None => {
-            Sale::of(ledger, id).is_some_and(|sale| sale.value.base.is_none())
-                || license.expires_at.is_some_and(|end| end <= ledger.at())
-        }
+    if let Some(record) = Record::of_license(ledger, id) {
+        return record.is_final() && record.paid_until <= record.ended_at.max(Some(ledger.at()));
     }
+    // Days that staff gave do not delay the next purchase, which keeps them.
+    let has_ended = ledger.statements(license).days_from() <= ledger.at();
+    has_ended || Sale::of(ledger, id).is_some_and(|sale| sale.value.base.is_none())
 }
 
 /// Get the billing state of a license, as usher last fetched it from Stripe.

@@ -3,7 +3,6 @@
 use axum::extract::State;
 use futures::future::try_join_all;
 use ledger::Ledger;
-use ledger::catalogue::LicenseStatus;
 use ledger::command::Command;
 use ledger::id::LicenseId;
 use serde::Serialize;
@@ -33,9 +32,9 @@ pub(crate) struct TestLicenses {
 /// also has a live payment, is not a test license.
 fn is_test(ledger: &Ledger, sale: &Sale) -> bool {
     let has_ended = |end: ledger::time::At| end <= ledger.at();
-    let works = ledger.license(sale.license).is_some_and(|license| {
-        !matches!(license.status, LicenseStatus::Revoked { .. }) && !license.expires_at.is_some_and(has_ended)
-    });
+    let works = ledger
+        .license(sale.license)
+        .is_some_and(|license| !license.is_revoked() && !license.expires_at.is_some_and(has_ended));
     let payments = Payment::of_license(ledger, sale.license)
         .into_iter()
         .chain(Payment::added_to(ledger, sale));

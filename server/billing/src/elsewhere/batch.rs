@@ -132,7 +132,7 @@ impl Batch {
     /// The command that suspends a license if it is neither used nor redeemed. It fails if either happens first.
     pub(super) fn suspension(&self, ledger: &Ledger, id: LicenseId) -> Option<Command> {
         let license = ledger.license(id)?;
-        let is_open = !matches!(license.status, LicenseStatus::Revoked { .. }) && !self.is_redeemed(license);
+        let is_open = !license.is_revoked() && !self.is_redeemed(license);
         withdrawal(ledger, license, true).filter(|_| is_open && is_unused(ledger, id))
     }
 

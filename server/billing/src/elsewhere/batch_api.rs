@@ -7,6 +7,7 @@ use ledger::Ledger;
 use ledger::command::Command;
 use ledger::id;
 use ledger::outcome::{Outcome, Rejection};
+use ledger::sale::Cause;
 use ledger::time::Span;
 use raft::ProposeError;
 use serde::{Deserialize, Serialize};
@@ -291,16 +292,22 @@ async fn advance(
     change: impl Fn(&Ledger, id::LicenseId) -> Option<Command>,
 ) -> Result<BatchProgress, ApiError> {
     let end = within("from", from, 0, batch.terms.count - 1)? + PAGE;
-    let propose = async |command| match api.propose(caller.one_of_many(api, command)).await?.outcome {
-        // Another call has made this change, or an application has just used the license.
-        Outcome::Rejected(Rejection::AlreadyExists { .. } | Rejection::VersionConflict { .. }) => Ok(0),
-        Outcome::Rejected(why) => Err(ApiError::from(why)),
-        _ => Ok(1),
-    };
+    let propose =
+        async |(command, counts): (Command, bool)| match api.propose(caller.one_of_many(api, command)).await?.outcome {
+            // Another call has made this change, or an application has just used the license.
+            Outcome::Rejected(Rejection::AlreadyExists { .. } | Rejection::VersionConflict { .. }) => Ok(0),
+            Outcome::Rejected(why) => Err(ApiError::from(why)),
+            _ => Ok(u32::from(counts)),
+        };
     let mut changed = 0;
     for first in (from..end).step_by(AT_ONCE as usize) {
         let ids = batch.licenses(api.lookup(), first..first + AT_ONCE);
-        let commands = |ledger: &Ledger| ids.iter().filter_map(|id| change(ledger, *id)).collect::<Vec<_>>();
+        let commands = |ledger: &Ledger| {
+            // A license with another suspension keeps its status, so it does not count as changed.
+            let counts =
+                |id| (ledger.license(id)).is_none_or(|it| matches!(ledger.suspended_for(it)[..], [] | [Cause::Batch]));
+            Vec::from_iter(ids.iter().filter_map(|id| Some((change(ledger, *id)?, counts(*id)))))
+        };
         let results = try_join_all(api.cluster().ledger(commands).into_iter().map(propose)).await?;
         changed += results.into_iter().sum::<u32>();
     }

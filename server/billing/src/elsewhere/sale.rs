@@ -12,7 +12,7 @@ use ledger::command::Command;
 use ledger::document::Collection;
 use ledger::id::{CustomerId, DocumentId, LicenseId, PlanId, SecretHash};
 use ledger::outcome::Rejection;
-use ledger::sale::{self, PaidFor, Seller, StateLicense, Statements};
+use ledger::sale::{self, Seller, StateLicense, Statements};
 use ledger::time::{At, Span};
 use ledger::version::Feature;
 use ledger::write::Write;
@@ -51,7 +51,7 @@ pub struct Sold {
     /// The shop's own key.
     pub key: Option<LicenseKey>,
     pub terms: StatedTerms,
-    /// The last payment.
+    /// The last payment. It ends at its start if the shop has not said what it was for.
     pub payment: Option<sale::Payment>,
     /// The end of the paid time, if a grace follows it.
     pub paid_until: Option<At>,
@@ -59,25 +59,31 @@ pub struct Sold {
     pub renews: bool,
 }
 
-/// The payment of a shop that says only from when its periods count. It begins a month whenever that time is a later
-/// one, so it claims no time that a further payment could overlap.
-pub(crate) const fn payment_from(from: At) -> sale::Payment {
-    sale::Payment {
-        paid_for: PaidFor::Months,
-        from,
-        until: from,
+impl Sold {
+    /// The statements of the last payment. One whose time is not stated begins its periods, whatever was paid before.
+    fn payments(&self, present: Option<&Statements>) -> Vec<sale::Statement> {
+        let Some(payment) = self.payment else { return Vec::new() };
+        let last = present.and_then(|it| it.periods.last);
+        let replaced = last.filter(|last| payment.until == payment.from && last.from < payment.from);
+        let replaced = replaced.map(|last| sale::Payment {
+            until: last.from,
+            ..last
+        });
+        replaced
+            .into_iter()
+            .chain([payment])
+            .map(sale::Statement::Payment)
+            .collect()
+    }
+
+    fn customer_name(&self) -> Arc<str> {
+        self.name.clone().unwrap_or_else(|| name_from_address(&self.email))
     }
 }
 
 /// The id of the license of the sale with this name.
 pub(crate) fn license_id(lookup: &LookupKey, name: &str) -> LicenseId {
     key::license_id(lookup, &format!("sale {name}"))
-}
-
-impl Sold {
-    fn customer_name(&self) -> Arc<str> {
-        self.name.clone().unwrap_or_else(|| name_from_address(&self.email))
-    }
 }
 
 /// The stated terms of a license. A missing value is the default of a new license.
@@ -125,9 +131,9 @@ impl Record {
         documents::get(ledger, id_of(&[name]))
     }
 
-    fn is_renewed_by(&self, sold: &Sold) -> bool {
+    fn is_renewed_by(&self, sold: &Sold, as_of: At) -> bool {
         let end = |terms: StatedTerms| terms.expires_at.unwrap_or(ENDLESS);
-        (self.end.or(self.terms.map(end))).is_some_and(|before| end(sold.terms) > before)
+        (self.end.or(self.terms.map(end))).is_some_and(|before| end(sold.terms) > before.max(as_of))
     }
 }
 
@@ -176,9 +182,10 @@ impl Statement {
         let license = ledger
             .license(self.license_id(lookup))
             .filter(|it| follows(ledger, it))?;
-        let (present, payment) = (ledger.statements(license), self.sold.as_ref()?.payment?);
-        let statements = vec![sale::Statement::Payment(payment), sale::Statement::Sale(present.sale)];
-        let is_later = present.periods.last.is_none_or(|last| last.from < payment.from);
+        let (present, sold) = (ledger.statements(license), self.sold.as_ref()?);
+        let mut statements = sold.payments(Some(&present));
+        statements.push(sale::Statement::Sale(present.sale));
+        let is_later = present.periods.last.map(|last| last.from) < sold.payment.map(|payment| payment.from);
         (is_later && sold::changes(ledger, license, &statements))
             .then(|| StateLicense::new(license.id, Some(license.version), statements).into())
     }
@@ -210,7 +217,7 @@ impl Statement {
                 step.follow_at_version_5(license, &before)?
             }
             (Some(sold), Some(license)) if follows(ledger, license) => step.update(sold, license, &before)?,
-            (Some(sold), Some(license)) if before.is_renewed_by(sold) && !is_manual(ledger, license.id) => {
+            (Some(sold), Some(license)) if before.is_renewed_by(sold, self.as_of) && !is_manual(ledger, license.id) => {
                 let problem = "the buyer has bought this license again here, and would pay twice; refund this sale";
                 return Err(Rejection::NotAllowed {
                     problem: problem.into(),
@@ -313,11 +320,9 @@ impl Step<'_> {
             sale.updates_until = present.sale.updates_until;
         }
         (self.record.end, self.record.has_default_updates) = (Some(sale.grace_until), is_default);
-        let payment = sold.payment.map(sale::Statement::Payment);
-        payment
-            .into_iter()
-            .chain([sold::of_sale(present, sale, false)])
-            .collect()
+        let mut statements = sold.payments(present);
+        statements.push(sold::of_sale(present, sale, false));
+        statements
     }
 
     fn update(&mut self, sold: &Sold, license: &License, before: &Record) -> Result<Option<Command>, Rejection> {
@@ -491,7 +496,7 @@ impl StatedTerms {
 
 /// A license that was revoked, or bought again here, no longer follows the shop.
 pub(crate) fn follows(ledger: &Ledger, license: &License) -> bool {
-    !matches!(license.status, LicenseStatus::Revoked { .. }) && is_manual(ledger, license.id)
+    !license.is_revoked() && is_manual(ledger, license.id)
 }
 
 fn invalid(field: &str, problem: &str) -> Rejection {

@@ -28,7 +28,7 @@ use usher_node::documents::Transaction;
 use usher_people::sign_up::unopened::is_unopened;
 use utoipa::ToSchema;
 
-use super::sale::{Sold, StatedTerms, Statement, follows, payment_from};
+use super::sale::{Sold, StatedTerms, Statement, follows};
 use crate::api::guest_address::move_seat;
 use crate::api::state::BillingApi;
 use crate::api::within;
@@ -76,7 +76,8 @@ pub(crate) struct SaleStatement {
     /// When the time of the last payment begins. The periods of meters follow it. A later time than all stated before
     /// counts, also if `as_of` is older. An earlier time is ignored.
     periods_from: Option<Timestamp>,
-    /// What the last payment was for. It needs `periods_from`. Without it, each later `periods_from` begins a month.
+    /// What the last payment was for. It needs `periods_from`. Without it, each later `periods_from` begins a month,
+    /// and also a year if that much is paid.
     paid_for: Option<PaidFor>,
     /// Whether a subscription will pay for the time after `paid_until`. Default: `false`.
     #[serde(default)]
@@ -171,9 +172,22 @@ impl SaleStatement {
             _ if paid_until > expires_at => return Err(ApiError::field("paid_until", "it is after `expires_at`")),
             _ => {}
         }
+        let until = paid_until.or(expires_at).unwrap_or(ENDLESS);
         let payment = match self.paid_for {
-            Some(paid_for) => Some(paid_for.payment(periods_from, paid_until.or(expires_at).unwrap_or(ENDLESS))?),
-            None => periods_from.map(payment_from),
+            Some(paid_for) => Some(paid_for.payment(periods_from, until)?),
+            None => periods_from.map(|from| {
+                let is_year = from.after(sale::PaidFor::Years.length_min()) <= until;
+                let paid_for = if is_year {
+                    sale::PaidFor::Years
+                } else {
+                    sale::PaidFor::Months
+                };
+                sale::Payment {
+                    paid_for,
+                    from,
+                    until: from,
+                }
+            }),
         };
         let sold = Sold {
             email: self.email.ok_or_else(|| missing("email"))?.into(),

@@ -4,7 +4,7 @@
 //! since before the fetch. It also writes the license's sale, so runs for two payments of one license see each other.
 
 use ledger::Ledger;
-use ledger::catalogue::LicenseStatus;
+use ledger::catalogue::License;
 use ledger::id::{LicenseId, Seq};
 use ledger::meter::ChangeMeter;
 use ledger::sale::Statement;
@@ -22,7 +22,7 @@ use crate::history::Fact;
 use crate::reconcile::Step;
 use crate::record::{Base, LicenseSource, Record, Sale};
 use crate::settings::Policy;
-use crate::terms::{ENDLESS, PaidTerms, can_continue, is_sellable, seats_of};
+use crate::terms::{ENDLESS, PaidTerms, can_continue, is_sellable};
 use crate::version_5::terms::Starts;
 use crate::{key, notices, released, sold, version_5};
 
@@ -65,10 +65,10 @@ impl Run {
             let mut sale = old.clone().unwrap_or_else(|| first_sale(ledger, license, &payment));
             set_base(ledger, &mut sale, &payment);
             if is_new {
-                join(ledger, &mut sale, &payment);
+                join(&mut sale, &payment);
             }
-            if ledger.supports(Feature::Sales) {
-                sale.forget_copies();
+            if !ledger.supports(Feature::Sales) {
+                version_5::terms::copy_license(ledger, &mut sale, is_new.then_some(&payment.order));
             }
             let (purchase, additions) = payments_of(ledger, &sale, &payment);
             // After a restore, additions can be seen before the purchase.
@@ -218,7 +218,7 @@ fn first_sale(ledger: &Ledger, license: LicenseId, payment: &Payment) -> Sale {
     }
 }
 
-/// Records the terms of a license that was not bought through usher, before any payment changes them.
+/// Records the packs of a license that was not bought through usher, before any payment changes them.
 fn set_base(ledger: &Ledger, sale: &mut Sale, payment: &Payment) {
     if let Some((license, packs)) = ledger.license(sale.license).zip(payment.order.base_packs)
         && sale.source() == LicenseSource::Manual
@@ -229,33 +229,22 @@ fn set_base(ledger: &Ledger, sale: &mut Sale, payment: &Payment) {
             .into_iter()
             .filter(|it| it.order.builds_on.is_none());
         let is_moved = first.any(|it| it.order.plan_before() != license.plan);
-        let base = Base {
-            plan: Some(license.plan),
-            seats: Some(seats_of(ledger, license)),
+        sale.base = Some(Base {
             packs,
-            updates_until: ledger.dates(license.id).updates_until,
             replaced: is_moved.then_some(sale.additions.len()),
-        };
-        (sale.base, sale.plan, sale.seats) = (Some(base), base.plan, base.seats);
-        (sale.end, sale.updates_until) = (Some(ENDLESS), base.updates_until);
+            ..Base::default()
+        });
     }
 }
 
-fn join(ledger: &Ledger, sale: &mut Sale, payment: &Payment) {
+fn join(sale: &mut Sale, payment: &Payment) {
     if payment.order.buys == Buys::License {
         *sale = Sale {
             purchase: Some(payment.id.clone()),
-            // The purchase also replaces a date that a person has set.
-            updates_until: ledger.dates(sale.license).updates_until,
             ..sale.continued()
         };
-        return;
-    }
-    sale.additions.push(payment.id.clone());
-    // An upgrade starts from the plan for which it was ordered, even if a person had set that plan by hand.
-    let plan = ledger.license(sale.license).map(|license| license.plan);
-    if plan.is_some() && plan == payment.order.from_plan {
-        sale.plan = plan;
+    } else {
+        sale.additions.push(payment.id.clone());
     }
 }
 
@@ -270,9 +259,7 @@ fn report(
 ) {
     let is_purchase = sale.purchase.as_ref() == Some(&payment.id);
     let is_payers = ledger.is_license_of(payment.order.customer, sale.license);
-    let is_revoked = ledger
-        .license(sale.license)
-        .is_some_and(|license| matches!(license.status, LicenseStatus::Revoked { .. }));
+    let is_revoked = ledger.license(sale.license).is_some_and(License::is_revoked);
     let notice = match (payment.order.buys, terms.updates_until) {
         _ if is_purchase && payment.is_valid() => {
             notices::key_mail(ledger, lookup, sale, (terms.plan, terms.customer), None).notice

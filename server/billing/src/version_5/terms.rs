@@ -10,6 +10,7 @@ use ledger::write::Write;
 use usher_node::keyed_hash::LookupKey;
 
 use crate::bill::{Bill, Funding, Payment};
+use crate::one_time::order::{Buys, Order};
 use crate::record::{Record, Sale};
 use crate::terms::{ENDLESS, LICENSE_SEATS_MAX, PaidTerms, dates_with, own_seats, seats_of};
 use crate::wanted::Block;
@@ -68,6 +69,24 @@ fn bought_again(bills: &[Bill]) -> Option<&Bill> {
     Some(first)
 }
 
+/// Copies the values of a license that a one-time payment builds on. `new` is the order that has just joined the sale.
+pub(crate) fn copy_license(ledger: &Ledger, sale: &mut Sale, new: Option<&Order>) {
+    let (license, updates_until) = (ledger.license(sale.license), ledger.dates(sale.license).updates_until);
+    if let Some((license, base)) = license.zip(sale.base.as_mut().filter(|base| base.plan.is_none())) {
+        (base.plan, base.seats, base.updates_until) =
+            (Some(license.plan), Some(seats_of(ledger, license)), updates_until);
+        (sale.plan, sale.seats, sale.end, sale.updates_until) = (base.plan, base.seats, Some(ENDLESS), updates_until);
+    }
+    let plan = license.map(|license| license.plan);
+    match new {
+        // The purchase also replaces a date that a person has set.
+        Some(order) if order.buys == Buys::License => sale.updates_until = updates_until,
+        // An upgrade starts from the plan for which it was ordered, even if a person had set that plan by hand.
+        Some(order) if plan.is_some() && plan == order.from_plan => sale.plan = plan,
+        _ => {}
+    }
+}
+
 /// Returns the next change that brings a license closer to `terms`, and records the new values in `sale`.
 pub(crate) fn next_change(
     ledger: &Ledger,
@@ -82,7 +101,7 @@ pub(crate) fn next_change(
         (sale.end, sale.updates_until) = (Some(terms.end), terms.updates_until);
         return Some(creation(ledger, lookup, sale.license, terms, starts));
     };
-    if matches!(license.status, LicenseStatus::Revoked { .. }) {
+    if license.is_revoked() {
         return None;
     }
     // If a person has changed the plan meanwhile, neither an upgrade nor its refund overrides that choice.
