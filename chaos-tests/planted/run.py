@@ -24,6 +24,7 @@ LEDGER_TESTS = [
     "running_permits_never_exceed",
     "the_invariants_hold_while_dates_pass",
     "meters::simulation",
+    "the_invariants_hold_in_a_whole_life",
 ]
 SWITCH_FILE = "ledger/src/lib.rs"
 SWITCH = """

@@ -86,12 +86,15 @@ pub(crate) fn leaves(step: Step<'_>) -> Option<(usize, usize)> {
     };
     let is_active = |license: &License| license.status == LicenseStatus::Active;
     let has_new_dates = (dates.updates_until, dates.late) != (was.dates.updates_until, was.dates.late);
-    let changes = [
+    let differences = [
         has_new_dates,
         has_new_dates || (row.plan, row.seats, row.key) != (was.row.plan, was.row.seats, was.row.key),
         row.expires_at != was.row.expires_at,
         is_active(row) != is_active(&was.row),
     ];
-    let (changed, is_new) = (changes.iter().filter(|it| **it).count(), row.version != was.row.version);
+    let (changed, is_new) = (
+        differences.iter().filter(|it| **it).count(),
+        row.version != was.row.version,
+    );
     Some((changed.max(is_new.into()), usize::from(is_new) * (1 + settings)))
 }

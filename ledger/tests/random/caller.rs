@@ -89,7 +89,7 @@ impl Caller {
         let operator = |command| match command {
             Command::LeaveQueue { ticket } if ticket.get() % 4 > 0 => proposal(admin, command),
             // Only a change by staff can be undone.
-            Command::StateLicense(_) | Command::UndoChange { .. } if ledger.seq().get() % 4 > 0 => {
+            Command::StateLicense(_) | Command::UndoChange { .. } if !ledger.seq().get().is_multiple_of(4) => {
                 proposal(admin, command)
             }
             _ => proposal(Actor::System, command),

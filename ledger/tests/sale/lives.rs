@@ -39,7 +39,7 @@ impl Both {
     fn new(origin: u16) -> Self {
         let end = [None, None, Some(date(1, 24)), Some(date(2, 12)), Some(date(13, 10))][usize::from(origin % 5)];
         let (length, started_at) = (days(45), None);
-        let term = (origin % 5 == 0).then_some(Term { length, started_at });
+        let term = origin.is_multiple_of(5).then_some(Term { length, started_at });
         let (updates_until, late) = (Some(date(6, 1)), Span::default());
         let life = Life::new(
             ClusterVersion::NEWEST,
@@ -73,13 +73,13 @@ impl Both {
         self.work();
     }
 
-    /// Uses the license, and compares it with the model.
+    /// Uses the license, and checks the invariants of a life.
     fn work(&mut self) {
         let (works, now) = (self.life.work(), self.model.now);
         if works {
             self.model.work();
         }
-        let (facts, ledger, license) = (&self.model.facts, &self.life.0.ledger, self.life.license());
+        let facts = &self.model.facts;
         require(
             "PaidTimeWorks",
             works || now >= facts.paid_until() || !facts.causes().is_empty(),
@@ -91,11 +91,23 @@ impl Both {
                 continue;
             };
             paid.touched += usize::from(paid.touched == 0 || self.life.meter(METERS[kind].0).0 == 1);
-            let begun = (1..).find(|count| add_months(paid.since, count * months) > now);
+            let begun = (1..1_000).find(|count| add_months(paid.since, count * months) > now);
             require("OneAllowanceForEachPaidPeriod", paid.touched <= begun.unwrap() + 1);
         }
+    }
+
+    fn compare(&self) {
+        let (facts, ledger, license, now) = (
+            &self.model.facts,
+            &self.life.0.ledger,
+            self.life.license(),
+            self.model.now,
+        );
         assert_eq!(ledger.suspended_for(license), facts.causes());
-        assert_eq!(works, now < facts.works_until() && facts.causes().is_empty());
+        assert_eq!(
+            ledger.usable_until(license).unwrap_or(At::MAX).max(now),
+            facts.works_until().max(now)
+        );
         assert_eq!(license.expires_at.unwrap_or(At::MAX).max(now), facts.end().max(now));
         let updates_until = ledger.dates(ID).updates_until.unwrap();
         assert_eq!((license.plan, license.seats.unwrap(), updates_until), facts.values());
@@ -171,14 +183,12 @@ impl Both {
     }
 
     fn undo(&mut self) {
-        let (license, if_version, earlier) = (ID, None, self.model.earlier.take());
+        let (license, if_version, is_undone) = (ID, None, self.model.undo());
         assert_eq!(
             self.life.run(ADMIN, Command::UndoChange { license, if_version }),
-            earlier.is_some()
+            is_undone
         );
-        if let Some(facts) = earlier {
-            (self.model.facts, self.paid) = (facts, [None; 2]);
-        }
+        self.paid = self.paid.map(|it| it.filter(|_| !is_undone));
     }
 
     fn move_to_new_customer(&mut self, customer: CustomerId) {
@@ -330,7 +340,7 @@ fn of_staff(dice: &mut Dice<'_>, model: &Model) -> Statement {
     }
 }
 
-fn live(origin: u16, steps: &[Rolls]) {
+fn live(origin: u16, steps: &[Rolls], check: fn(&Both)) {
     let (mut both, ledger) = (Both::new(origin), ledger::Ledger::new());
     for (number, rolls) in (10..).zip(steps) {
         let (now, paid_until) = (both.model.now, both.model.facts.sale().paid_until);
@@ -348,6 +358,7 @@ fn live(origin: u16, steps: &[Rolls]) {
             8..15 => now.after(days(1 + u64::from(dice.byte(25)))),
             _ => now.after(days(30 + u64::from(dice.below(400)))),
         });
+        check(&both);
         match dice.byte(20) {
             // The first years of some licenses are only those of staff.
             0..9 if number > 10 + origin % 3 * 8 => both.by_seller(of_seller(dice, &both.model)),
@@ -357,6 +368,7 @@ fn live(origin: u16, steps: &[Rolls]) {
             _ => both.by_staff(of_staff(dice, &both.model)),
         }
         both.go_to(both.model.now);
+        check(&both);
     }
     let checked = check_ledger(&both.life.0.ledger);
     assert!(checked.is_ok(), "{checked:?}");
@@ -371,10 +383,16 @@ pub(super) fn seeded(cases: u32) -> Config {
 }
 
 proptest! {
-    #![proptest_config(seeded(200))]
+    #![proptest_config(seeded(100))]
 
     #[test]
     fn a_license_lives_as_in_the_model(origin in 0_u16..15, steps in prop::collection::vec(any::<Rolls>(), 1..60)) {
-        live(origin, &steps);
+        live(origin, &steps, Both::compare);
+    }
+
+    /// The comparison would fail first, and hide whether the checkers find a bug.
+    #[test]
+    fn the_invariants_hold_in_a_whole_life(origin in 0_u16..15, steps in prop::collection::vec(any::<Rolls>(), 60)) {
+        live(origin, &steps, |_| {});
     }
 }

@@ -36,7 +36,7 @@ static MONTHS: LazyLock<Vec<At>> = LazyLock::new(|| {
     let lengths = |year: u64| {
         [
             31,
-            28 + u64::from(year % 4 == 0 && year != 2100),
+            28 + u64::from(year.is_multiple_of(4) && year != 2100),
             31,
             30,
             31,

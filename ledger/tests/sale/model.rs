@@ -20,6 +20,8 @@ pub(super) struct Facts {
     pub(super) more: Option<Purchases>,
     given_end: Option<At>,
     given_days: Span,
+    /// Whether the end comes from given days, even if they have passed.
+    ends_by_gift: bool,
     /// The time until which the license has lived on given days, or on a sale that was shortened afterwards.
     lived_until: At,
     given_plan: Option<PlanId>,
@@ -80,7 +82,8 @@ impl Facts {
     }
 
     pub(super) fn works_until(&self) -> At {
-        self.end().after(self.late)
+        let is_over = self.sale().is_returned && self.given_end.is_none() && !self.ends_by_gift;
+        self.end().after(if is_over { Span::default() } else { self.late })
     }
 
     pub(super) fn is_bought(&self) -> bool {
@@ -114,13 +117,14 @@ impl Facts {
     fn sell(&mut self, sale: Sale, more: Option<Purchases>, is_new: bool, now: At) {
         let old = self.clone();
         (self.sale, self.more) = (Some(sale), more);
-        if sale != old.sale() {
-            let is_exact = sale.seller == Seller::Shop && self.given_days == Span::default();
-            self.lived_until = if is_exact { At::default() } else { old.end().min(now) };
-        }
         let is_returned = sale.is_returned && !old.sale().is_returned;
         if is_returned {
             self.given_days = Span::default();
+        }
+        if sale != old.sale() {
+            let is_exact = sale.seller == Seller::Shop && !self.ends_by_gift;
+            self.ends_by_gift = self.given_days > Span::default();
+            self.lived_until = if is_exact { At::default() } else { old.end().min(now) };
         }
         (self.given_end).take_if(|_| is_new || is_returned || sale.paid_until != old.sale().paid_until);
         self.given_plan.take_if(|_| is_new || sale.plan != old.sale().plan);
@@ -139,8 +143,8 @@ impl Facts {
             _ => None,
         };
         self.term.take_if(|_| is_new);
-        // Billing has its own grace, and a refund ends a license at once.
-        if is_returned || (sale.seller != Seller::Shop && sale.grace_until != old.sale().grace_until) {
+        // Billing has its own grace.
+        if sale.seller != Seller::Shop && sale.grace_until != old.sale().grace_until {
             self.late = Span::default();
         }
     }
@@ -256,11 +260,30 @@ impl Model {
             }
             self.facts.starts[kind].push(start);
             self.facts.starts[kind].sort();
-            if self.open[kind].from < start && start <= self.now {
-                let (from, seen_at, used) = (start, self.now, 0);
-                self.open[kind] = Open { from, seen_at, used };
+            self.restart(kind, start);
+        }
+    }
+
+    /// Closes the open period if a new start lies within it.
+    fn restart(&mut self, kind: usize, start: At) {
+        if self.open[kind].from < start && start <= self.now {
+            let (from, seen_at, used) = (start, self.now, 0);
+            self.open[kind] = Open { from, seen_at, used };
+        }
+    }
+
+    /// Restores the earlier facts, and returns whether there were any. A start that returns can have passed.
+    pub(super) fn undo(&mut self) -> bool {
+        let Some(earlier) = self.earlier.take() else {
+            return false;
+        };
+        let undone = std::mem::replace(&mut self.facts, earlier);
+        for (kind, starts) in self.facts.starts.clone().into_iter().enumerate() {
+            for start in starts.into_iter().filter(|it| !undone.starts[kind].contains(it)) {
+                self.restart(kind, start);
             }
         }
+        true
     }
 
     fn begin_paid(&mut self, paid_for: PaidFor, start: At) {
@@ -325,7 +348,7 @@ impl Model {
             }
             Statement::End(end) => {
                 facts.given_end = Some(end.unwrap_or(At::MAX)).filter(|it| *it != sale.grace_until);
-                (facts.given_days, facts.lived_until) = (Span::default(), At::default());
+                (facts.given_days, facts.lived_until, facts.ends_by_gift) = (Span::default(), At::default(), false);
             }
             Statement::Extend { until, .. } if until <= facts.end() => return false,
             Statement::Extend { until, by } if is_staffs => {
@@ -334,7 +357,7 @@ impl Model {
             }
             Statement::Extend { until, .. } => {
                 facts.given_days = Span::from_ms(facts.given_days.ms() + until.since(facts.end().max(now)).ms());
-                facts.lived_until = facts.lived_until.max(now);
+                (facts.lived_until, facts.ends_by_gift) = (facts.lived_until.max(now), true);
             }
             Statement::NewPeriod => self.begin(2, now),
             Statement::Seats(None) | Statement::Adopt(_) => unreachable!("no life has this statement"),

@@ -333,6 +333,11 @@ fn stored() -> Vec<Seed> {
         seeds.push(("rows", format!("story-{length}"), rows_of(ledger.rows())));
     }
     seeds.push(("entries", "full".to_owned(), bytes_of(&full())));
+    let version = ledger::version::ClusterVersion::NEWEST;
+    let mut sale = vec![Command::RaiseClusterVersion { version }];
+    sale.extend(["state_license", "undo_change"].map(command));
+    let sale = [&story[..2], &[entry(Span::from_secs(2), sale)]].concat();
+    seeds.push(("entries", "sale".to_owned(), bytes_of(&sale)));
     for (name, _) in frozen("commands") {
         let lone = entry(Span::from_secs(1), vec![command(&name)]);
         let at = START.after(Span::from_secs(5));
