@@ -235,6 +235,18 @@ async fn a_preview_at_a_site_respects_the_grant() {
 }
 
 #[tokio::test]
+async fn reinstating_a_license_that_the_grant_leaves_out_names_the_grant() {
+    let server = site().await;
+    let left_out = server.get("/licenses?status=suspended").await.expect(200)["items"][0].take();
+    assert_eq!(causes(&left_out), ["not_granted"]);
+    let path = format!("/licenses/{}/reinstate", text(&left_out["id"]));
+    for body in [json!({}), json!({"all": true})] {
+        let detail = text(&server.post(&path, body).await.expect(409)["detail"]);
+        assert!(detail.contains("he grant") && !detail.contains("`all`"), "{detail}");
+    }
+}
+
+#[tokio::test]
 async fn bad_input_names_its_field_and_changes_nothing() {
     let world = World::subscribed().await;
     world.change("update", json!({"plan": "basic"})).await.expect(200);

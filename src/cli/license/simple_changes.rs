@@ -62,10 +62,13 @@ impl Reinstate {
         );
         let report = |after: &License| {
             for remaining in after.suspensions().iter().filter(|it| it.overridden() == Some(false)) {
-                let cause = remaining.text();
-                remark(&format!(
-                    "The license is still suspended. {cause} To override that, use --all."
-                ));
+                let can_override = remaining.source() == "billing";
+                let hint = if can_override {
+                    " To override that, use --all."
+                } else {
+                    ""
+                };
+                remark(&format!("The license is still suspended. {}{hint}", remaining.text()));
             }
         };
         self.previewed.run(client, output, change, report).await

@@ -4,7 +4,7 @@ use axum::extract::State;
 use ledger::Ledger;
 use ledger::command::Command;
 use ledger::id::LicenseId;
-use ledger::sale::{StateLicense, Statement};
+use ledger::sale::{Cause, StateLicense, Statement};
 use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -54,7 +54,10 @@ pub(crate) struct Reinstatement {
 
 impl Reinstatement {
     pub(super) fn command(&self, ledger: &Ledger, id: LicenseId) -> Command {
-        let statements = vec![Statement::Reinstate { all: self.all }];
+        // The grant refuses to be overridden, and says why. Without `all`, the refusal would recommend it.
+        let is_not_granted = (ledger.license(id)).is_some_and(|it| ledger.suspended_for(it) == [Cause::NotGranted]);
+        let all = self.all || is_not_granted;
+        let statements = vec![Statement::Reinstate { all }];
         version_5::reinstatement(ledger, id).unwrap_or_else(|| StateLicense::new(id, None, statements).into())
     }
 }
