@@ -103,7 +103,8 @@ impl Index {
 
 impl MeterTables {
     pub(crate) fn account(&self, license: LicenseId, meter: &str) -> Option<&MeterAccount> {
-        self.accounts.get((license, MeterId::of(meter)))
+        // A license has few accounts, so comparing their names is cheaper than hashing this one.
+        self.accounts_of(license).find(|account| *account.name == *meter)
     }
 
     pub(crate) fn accounts_of(&self, license: LicenseId) -> impl Iterator<Item = &MeterAccount> {
