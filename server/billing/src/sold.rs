@@ -10,12 +10,12 @@ use ledger::write::Write;
 use usher_node::keyed_hash::LookupKey;
 
 use crate::bill::{self, Bill, firsts};
+use crate::key;
 use crate::price::Price;
 use crate::record::Record;
 use crate::stripe::objects::{Subscription, Time};
 use crate::terms::{ENDLESS, PaidTerms, own_seats};
 use crate::wanted::{Block, State};
-use crate::{key, released};
 
 /// The most payments in one command. Only a license that is created again after a restore has that many.
 const PAYMENTS_MAX: usize = STATEMENTS_MAX / 2;
@@ -153,17 +153,4 @@ fn payment(price: Option<&Price>, from: At, until: At) -> Payment {
         from,
         until: until.max(from),
     }
-}
-
-/// The plan and the own seats that a license would have after a purchase, with what staff have given. `bought` makes
-/// the purchase's statements from the present ones.
-pub(crate) fn preview(
-    ledger: &Ledger,
-    license: LicenseId,
-    bought: impl FnOnce(&Statements) -> Vec<Statement>,
-) -> Option<(PlanId, Option<u32>)> {
-    let mut statements = Vec::from_iter(released::adoption(ledger, license));
-    statements.extend(bought(&ledger.statements_after(license, &statements).ok()?));
-    let terms = ledger.statements_after(license, &statements).ok()?.terms();
-    Some((terms.plan, terms.seats))
 }

@@ -16,6 +16,7 @@ use usher_api::time_zone;
 use usher_licenses::catalogue::archive::is_archived;
 use utoipa::ToSchema;
 
+use super::bought;
 use super::connection::conflict;
 use super::license::{LicenseBilling, Subscribed, can_change};
 use super::losses::ChangeLosses;
@@ -25,7 +26,6 @@ use super::used_allowance::{self, AllowanceChange};
 use crate::offer::{Offer, OfferKind, plan_of};
 use crate::price::Price;
 use crate::record::Record;
-use crate::sold;
 use crate::stripe::client::{Form, Stripe};
 use crate::stripe::objects::Invoice;
 use crate::terms::can_move;
@@ -125,7 +125,7 @@ impl Target {
         };
         let given = record
             .license
-            .and_then(|license| sold::preview(ledger, license, changed));
+            .and_then(|license| bought::preview(ledger, license, changed));
         let given @ (given_plan, own_seats) = given.unwrap_or((plan, sold_seats));
         if let Some(license) = license.filter(|_| caller.customer().is_some()) {
             used_allowance::check(ledger, license, given_plan, own_seats)?;

@@ -3,6 +3,7 @@
 mod account;
 mod activation;
 mod adoption;
+mod bought;
 mod change;
 mod check;
 mod checked_codes;

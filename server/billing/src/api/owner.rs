@@ -15,6 +15,7 @@ use usher_licenses::licenses::dates::calendar_days;
 use usher_node::documents;
 use utoipa::ToSchema;
 
+use super::bought;
 use super::connection::conflict;
 use super::early_renewal::is_recurring;
 use super::used_allowance::{self, AllowanceChange};
@@ -25,7 +26,6 @@ use crate::one_time::payment::Payment;
 use crate::one_time::upgrades::Chain;
 use crate::price::Price;
 use crate::record::{LicenseSource, Sale};
-use crate::sold;
 use crate::terms::{LICENSE_SEATS_MAX, can_move, is_sellable, seats_of};
 
 /// The maximum number of additional payments for one license. Each reconciliation reads all payments of the license.
@@ -218,7 +218,7 @@ impl<'a> Extensible<'a> {
             }
             (quantity, total.saturating_sub(owned))
         };
-        let (plan, own_seats) = sold::preview(ledger, self.license.id, |present| {
+        let (plan, own_seats) = bought::preview(ledger, self.license.id, |present| {
             let mut purchases = present.purchases.as_deref().copied().unwrap_or_default();
             (purchases.plan, purchases.seats) = (Some(offer.plan), (purchases.seats + seats).min(LICENSE_SEATS_MAX));
             vec![

@@ -6,6 +6,7 @@ mod batch_api;
 pub(crate) mod lost_redemption;
 pub mod sale;
 mod sale_api;
+pub(crate) mod step;
 mod top_up_api;
 
 use usher_api::auth::access::Vendor::{Auditor, Operator};

@@ -13,7 +13,8 @@ use ledger::write::Write;
 use usher_node::documents::Transaction;
 use usher_node::keyed_hash::LookupKey;
 
-use crate::elsewhere::sale::{Record, Sold, StatedTerms, Statement, Step, follows};
+use crate::elsewhere::sale::{Record, Sold, StatedTerms, Statement, follows};
+use crate::elsewhere::step::Step;
 use crate::one_time::order::whole_packs;
 use crate::one_time::owned::{self, Origin};
 use crate::one_time::payment::Payment;
