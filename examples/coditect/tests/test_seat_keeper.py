@@ -91,7 +91,7 @@ def test_a_key_in_a_file_is_a_key(usher: FakeUsher, monkeypatch: pytest.MonkeyPa
     monkeypatch.delenv("USHER_LICENSE_KEY")
     monkeypatch.setenv("USHER_LICENSE_KEY_FILE", str(tmp_path / "key"))
     usher.refuse("LICENSE_SUSPENDED", "acquire")
-    assert "Ask the vendor to reinstate it" in asked().sentence()
+    assert "Ask the vendor how to use it again" in asked().sentence()
 
 
 def test_what_was_never_entered_is_asked_for_in_the_users_words(

@@ -424,7 +424,7 @@ class LicenseSuspended(LicenseRefused):
     """The vendor has suspended the license."""
 
     default_code = "LICENSE_SUSPENDED"
-    default_remedy = "Ask the vendor to reinstate it."
+    default_remedy = "Ask the vendor how to use it again."
 
 
 class LicenseRevoked(LicenseRefused):
