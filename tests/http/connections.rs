@@ -77,7 +77,7 @@ async fn ip_address_at_its_connection_limit_evicts_its_own_idle_connection() {
 
 #[tokio::test]
 async fn connection_with_an_incomplete_request_becomes_evictable_after_two_seconds_and_refusals_are_reported() {
-    let server = limited(3, 3).await;
+    let server = limited(3, 4).await;
     let body =
         b"PUT /api/v1/licenses/heartbeat HTTP/1.1\r\nContent-Type: application/json\r\nContent-Length: 9\r\n\r\n{";
     let mut stalled = Vec::new();
@@ -85,7 +85,9 @@ async fn connection_with_an_incomplete_request_becomes_evictable_after_two_secon
         stalled.push(connect(&server, 2).await);
         stalled.last_mut().unwrap().write_all(sent).await.unwrap();
     }
-    assert!(!answers(&mut connect(&server, 3).await).await);
+    assert!(!answers(&mut connect(&server, 2).await).await);
+    // Another address takes the place of the silent connection at once.
+    let _other = idle(&server, 3).await;
 
     // The connection that asks for the metrics is not idle.
     let are_idle = async || {

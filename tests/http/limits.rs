@@ -221,7 +221,7 @@ async fn oversized_request_head_is_rejected() {
     let mut stream = connect(&server).await;
     let head = format!(
         "GET /api/v1/products HTTP/1.1\r\nHost: a\r\nX-Long: {}\r\n\r\n",
-        "x".repeat(80_000)
+        "x".repeat(17_000)
     );
     let _ = stream.write_all(head.as_bytes()).await;
     let answer = rest(&mut stream).await;

@@ -12,6 +12,7 @@ use http_body_util::{BodyExt, LengthLimitError, Limited};
 use ledger::time::Span;
 use tokio::time::timeout;
 use usher_node::limits::buffers::Buffer;
+use usher_node::listener::head_bytes;
 
 use super::code::Code;
 use super::problem::ApiError;
@@ -22,11 +23,11 @@ use crate::auth::lookup_limit::Source;
 /// A body that arrives within this time is not charged to its address's buffer quota.
 const PROMPT: Duration = Duration::from_millis(250);
 
-/// The estimated memory of a call that is waiting for its body, excluding the body.
+/// The estimated memory of a call that is waiting for its body, excluding its headers and the body.
 const CALL_BYTES: u64 = 16 << 10;
 
-/// Bodies up to this size, such as those of seat calls, may exceed the buffer quota unless memory is low.
-const SMALL_BODY_BYTES: u64 = 4 << 10;
+/// Requests up to this size, such as seat calls, may exceed the buffer quota unless memory is low.
+const SMALL_REQUEST_BYTES: u64 = 6 << 10;
 
 /// Responses up to this size are not charged, because the kernel's socket buffer takes them at once.
 const SMALL_ANSWER_BYTES: u64 = 32 << 10;
@@ -37,6 +38,7 @@ pub async fn read_body(request: Request, bytes_max: usize, api: &Api) -> Result<
         let problem = format!("larger than the limit of {bytes_max} bytes for this call");
         ApiError::field("body", problem).status(StatusCode::PAYLOAD_TOO_LARGE)
     };
+    let head = head_bytes(&request) as u64;
     let (source, body) = (Source::of_extensions(request.extensions()), request.into_body());
     let (size, within) = (body.size_hint(), api.limits().body_within);
     if size.lower() > bytes_max as u64 {
@@ -45,10 +47,10 @@ pub async fn read_body(request: Request, bytes_max: usize, api: &Api) -> Result<
     let mut reading = pin!(Limited::new(body, bytes_max).collect());
     let mut read = timeout(PROMPT.min(within), &mut reading).await;
     if read.is_err() {
-        let bytes = size.exact().unwrap_or(bytes_max as u64);
+        let bytes = head + size.exact().unwrap_or(bytes_max as u64);
         let _buffer = match buffer(api, (source, Trace::sender()), CALL_BYTES + bytes) {
             // While the node has memory, other clients that use up the quota must not block a heartbeat on a slow link.
-            Err(_) if bytes <= SMALL_BODY_BYTES && !api.metrics().memory().is_low() => None,
+            Err(_) if bytes <= SMALL_REQUEST_BYTES && !api.metrics().memory().is_low() => None,
             taken => taken?,
         };
         read = timeout(within.saturating_sub(PROMPT), reading).await;

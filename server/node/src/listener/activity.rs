@@ -71,15 +71,16 @@ impl Activity {
     }
 
     /// Waits until the connection times out. Meanwhile, passes the time since which the connection is idle to
-    /// `set_idle`. Poll this future after the connection's future.
+    /// `set_idle`, and whether it has had a request. Poll this future after the connection's future.
     ///
     /// The timer is reset only if it has fired or would fire too late, so a busy connection does not touch the timer.
-    pub(crate) async fn timed_out(&self, mut set_idle: impl FnMut(Option<Instant>)) {
+    pub(crate) async fn timed_out(&self, mut set_idle: impl FnMut(Option<Instant>, bool)) {
         let mut timer = pin!(sleep(CLIENT_WAIT_MAX));
         poll_fn(|cx| {
             loop {
                 let (deadline, idle_from, now) = (self.deadline(), self.idle_from(), Instant::now());
-                set_idle(idle_from.filter(|from| *from <= now));
+                let is_used = self.state().version.is_some();
+                set_idle(idle_from.filter(|from| *from <= now), is_used);
                 if deadline.is_some_and(|deadline| deadline <= now) {
                     return Poll::Ready(());
                 }
@@ -391,7 +392,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_silent_connection_is_reported_as_idle_until_it_times_out() {
         let (activity, start, mut reports) = (Activity::new(HEAD_WITHIN, IDLE_MAX), Instant::now(), Vec::new());
-        (activity.timed_out(|since| reports.push((start.elapsed().as_secs(), since.is_some())))).await;
+        (activity.timed_out(|since, _| reports.push((start.elapsed().as_secs(), since.is_some())))).await;
         reports.dedup();
         assert_eq!(reports.first(), Some(&(0, false)));
         assert!(reports.ends_with(&[(2, true), (75, true)]), "{reports:?}");

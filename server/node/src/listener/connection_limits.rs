@@ -1,5 +1,5 @@
 //! Limits on the number of connections, in total and for each address. At a limit, a new connection evicts an idle
-//! connection, and is refused only if none is idle.
+//! connection. If none is idle, it evicts an unused one of an address that has more of them, or else is refused.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -67,6 +67,7 @@ pub(super) struct Place {
     source: Source,
     number: u64,
     idle_since: Option<Instant>,
+    is_used: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -81,6 +82,8 @@ struct Table {
     by_source: BTreeMap<Source, OfSource>,
     /// The sources that have an idle connection. At the total limit, a connection of the first source is evicted.
     ranking: BTreeSet<Rank>,
+    /// The sources that have unused connections, by their number.
+    by_unused: BTreeSet<(usize, Source)>,
     metrics: ConnectionMetrics,
 }
 
@@ -100,6 +103,8 @@ struct OfSource {
     /// The open connections. Dropping a sender evicts its connection.
     open: BTreeMap<u64, oneshot::Sender<()>>,
     idle: BTreeSet<(Instant, u64)>,
+    /// The connections that have had no request yet. Those of a proxy are left out.
+    unused: BTreeSet<u64>,
 }
 
 impl Connections {
@@ -109,6 +114,7 @@ impl Connections {
             next_number: 0,
             by_source: BTreeMap::new(),
             ranking: BTreeSet::new(),
+            by_unused: BTreeSet::new(),
             metrics: metrics.clone(),
         };
         Arc::new(Self {
@@ -118,7 +124,7 @@ impl Connections {
         })
     }
 
-    /// Admits a connection from `address`. At a limit, evicts an idle connection.
+    /// Admits a connection from `address`. At a limit, evicts an idle or unused connection.
     pub(super) fn admit(self: &Arc<Self>, address: IpAddr) -> Result<Admitted, NoPlace> {
         let source = Source {
             address: source_of(address),
@@ -130,22 +136,27 @@ impl Connections {
         let loser = if let Some(own) = own.filter(|own| own.open.len() >= self.limits.connections_per_source_max) {
             Some(own.rank(source).ok_or(NoPlace::FullForSource)?.source)
         } else if table.open >= self.limits.connections_max {
-            Some(table.ranking.first().ok_or(NoPlace::Full)?.source)
+            let idle = table.ranking.first().map(|rank| rank.source);
+            Some(idle.or_else(|| table.most_unused(source)).ok_or(NoPlace::Full)?)
         } else {
             None
         };
         if let Some(loser) = loser {
-            table.change(loser, OfSource::close_longest_idle);
+            table.change(loser, OfSource::close_one);
             table.metrics.evicted.inc();
         }
         let (number, (sender, evicted)) = (table.next_number, oneshot::channel());
         table.next_number += 1;
-        table.change(source, |own| drop(own.open.insert(number, sender)));
+        table.change(source, |own| {
+            own.open.insert(number, sender);
+            own.unused.extend((!source.is_proxy).then_some(number));
+        });
         let place = Place {
             connections: Arc::clone(self),
             source,
             number,
             idle_since: None,
+            is_used: false,
         };
         Ok(Admitted {
             place,
@@ -160,6 +171,14 @@ impl Connections {
 }
 
 impl Table {
+    /// The source with the most unused connections, if it would still have as many as `new` after losing one to it.
+    /// Equal sources never evict each other, or no handshake would finish when all applications return at once.
+    fn most_unused(&self, new: Source) -> Option<Source> {
+        let own = self.by_source.get(&new).map_or(0, |own| own.unused.len());
+        let (most, source) = self.by_unused.last()?;
+        (*most > own + 1).then_some(*source)
+    }
+
     /// Applies `change` to a source's connections, and updates the totals, the ranking and the metrics.
     fn change(&mut self, source: Source, change: impl FnOnce(&mut OfSource)) {
         let own = self.by_source.entry(source).or_default();
@@ -167,7 +186,10 @@ impl Table {
         if let Some(rank) = own.rank(source) {
             self.ranking.remove(&rank);
         }
+        self.by_unused.remove(&(own.unused.len(), source));
         change(own);
+        self.by_unused
+            .extend((!own.unused.is_empty()).then_some((own.unused.len(), source)));
         self.ranking.extend(own.rank(source));
         self.open = self.open + own.open.len() - open;
         self.metrics.open.inc_by(count(own.open.len()) - count(open));
@@ -189,14 +211,26 @@ impl OfSource {
         })
     }
 
-    fn close_longest_idle(&mut self) {
-        if let Some((_, number)) = self.idle.pop_first() {
+    /// Closes the longest idle connection, or else the oldest unused one.
+    fn close_one(&mut self) {
+        let idle = self.idle.pop_first().map(|(_, number)| number);
+        if let Some(number) = idle.or_else(|| self.unused.first().copied()) {
             self.open.remove(&number);
+            self.unused.remove(&number);
         }
     }
 }
 
 impl Place {
+    /// Records that the connection has had a request.
+    pub(super) fn set_used(&mut self) {
+        if !std::mem::replace(&mut self.is_used, true) {
+            self.connections.table().change(self.source, |own| {
+                own.unused.remove(&self.number);
+            });
+        }
+    }
+
     /// Records since when the connection is idle; `None` means that it is in use.
     pub(super) fn set_idle(&mut self, since: Option<Instant>) {
         let (before, number) = (std::mem::replace(&mut self.idle_since, since), self.number);
@@ -217,6 +251,7 @@ impl Drop for Place {
     fn drop(&mut self) {
         self.connections.table().change(self.source, |own| {
             own.open.remove(&self.number);
+            own.unused.remove(&self.number);
             if let Some(since) = self.idle_since {
                 own.idle.remove(&(since, self.number));
             }
@@ -271,7 +306,17 @@ mod tests {
             return Ok(None);
         }
         let first = idle.min_by_key(|(_, source, since)| (*source == PROXY, Reverse(of(*source)), *since));
-        first.map(|(at, ..)| Some(at)).ok_or(NoPlace::Full)
+        let unused = |source: u8| {
+            let is_unused = move |at: &usize| source != PROXY && open[*at].0 == source && !open[*at].1.place.is_used;
+            (0..open.len()).filter(is_unused)
+        };
+        let most = (0..4).map(unused).max_by_key(|all| all.clone().count()).unwrap();
+        let oldest_unused = most.clone().next().filter(|_| most.count() > unused(from).count() + 1);
+        first
+            .map(|(at, ..)| at)
+            .or(oldest_unused)
+            .map(Some)
+            .ok_or(NoPlace::Full)
     }
 
     proptest! {
@@ -302,7 +347,10 @@ mod tests {
                         open.extend(admitted.map(|admitted| (from, admitted)));
                     }
                     Step::Idle(at) if at < open.len() => open[at].1.place.set_idle(Some(now)),
-                    Step::Busy(at) if at < open.len() => open[at].1.place.set_idle(None),
+                    Step::Busy(at) if at < open.len() => {
+                        open[at].1.place.set_idle(None);
+                        open[at].1.place.set_used();
+                    }
                     Step::Close(at) if at < open.len() => drop(open.remove(at)),
                     _ => {}
                 }
@@ -312,6 +360,7 @@ mod tests {
             drop(open);
             let table = connections.table();
             prop_assert!(table.open == 0 && table.by_source.is_empty() && table.ranking.is_empty());
+            prop_assert!(table.by_unused.is_empty());
         }
     }
 

@@ -35,7 +35,8 @@ pub struct ServeLimits {
     pub connections_per_source_max: usize,
     /// The maximum number of concurrent requests on one HTTP/2 connection.
     pub streams_max: u32,
-    /// The maximum size of a request's headers in bytes.
+    /// The maximum size of a request's headers in bytes. A connection keeps a buffer of this size, which must fit into
+    /// its share of the memory.
     pub head_bytes_max: u32,
 }
 
@@ -72,19 +73,26 @@ impl Default for ServeLimits {
             limited_by: LimitedBy::Setting,
             connections_per_source_max: 4_096,
             streams_max: 256,
-            head_bytes_max: 64 * 1024,
+            head_bytes_max: 16 * 1024,
         }
     }
+}
+
+/// The size of a request's target and headers.
+pub fn head_bytes<B>(request: &Request<B>) -> usize {
+    let target = request.uri().path_and_query().map_or(0, |it| it.as_str().len());
+    let headers = request.headers().iter();
+    target
+        + headers
+            .map(|(name, value)| name.as_str().len() + value.len())
+            .sum::<usize>()
 }
 
 impl ServeLimits {
     /// The answer to a request whose headers are too large. hyper checks only incomplete headers, so it accepts up to
     /// twice the limit if the rest arrives in one read.
     pub(super) fn refuse_head<B>(&self, request: &Request<B>) -> Option<Response> {
-        let target = request.uri().path_and_query().map_or(0, |it| it.as_str().len());
-        let headers = request.headers().iter();
-        let bytes: usize = headers.map(|(name, value)| name.as_str().len() + value.len()).sum();
-        (target + bytes > self.head_bytes_max as usize)
+        (head_bytes(request) > self.head_bytes_max as usize)
             .then(|| (StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE, [(CONNECTION, "close")]).into_response())
     }
 

@@ -46,7 +46,7 @@ use handshakes::HandshakeQueue;
 use unread::watched_body;
 
 pub use connection_limits::{network_of, source_of};
-pub use limits::{LimitedBy, ServeLimits};
+pub use limits::{LimitedBy, ServeLimits, head_bytes};
 pub use proxies::TrustedProxies;
 
 /// How long to wait after `accept` failed, for example because no file descriptor was free.
@@ -301,7 +301,12 @@ impl Shared {
         mut draining: watch::Receiver<bool>,
     ) {
         let activity = Activity::new(self.limits.head_within, self.limits.idle_max);
-        let mut timed_out = pin!(activity.timed_out(|since| place.set_idle(since)));
+        let mut timed_out = pin!(activity.timed_out(|since, is_used| {
+            place.set_idle(since);
+            if is_used {
+                place.set_used();
+            }
+        }));
         let secured = tokio::select! {
             biased;
             secured = self.secured(stream, &transport, from) => secured,
