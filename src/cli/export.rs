@@ -1,14 +1,14 @@
 //! `--csv`: lists as tables that `usher import` reads.
 
 use clap::Args;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::Answered;
 use super::cells::{first_filled, text};
-use super::listing::{Paging, all_items};
+use super::listing::{Paging, Parts};
 use super::output::{Output, write_out};
 use super::resource::Kind;
-use crate::client::api::{Customer, FromJson, License, List, Object, Time};
+use crate::client::api::{Assignment, Customer, FromJson, License, List, Object, Time};
 use crate::client::{Call, Client};
 
 /// A value in a CSV table.
@@ -94,20 +94,14 @@ impl Exportable {
         if !self.csv {
             return kind.list(client, output, &self.paging, call).await;
         }
-        let items = all_items(client, call).await?;
-        write(
-            headings(columns),
-            items.iter().map(|item| self.row(columns, item)).collect(),
-        )
+        let parts = Parts::new(client, &Paging::all(), call);
+        write(headings(columns), parts, |item| self.row(columns, item)).await
     }
 
     /// Writes a CSV row for each user of a license: the columns of the license, and the user's address.
-    pub(super) fn write_users(&self, license: &License, users: impl Iterator<Item = String>) -> Answered {
-        let row = |user| [self.row(LICENSE, license), vec![user]].concat();
-        write(
-            [headings(LICENSE), vec!["User".to_owned()]].concat(),
-            users.map(row).collect(),
-        )
+    pub(super) async fn write_users(&self, license: &License, users: Parts<'_, Assignment>) -> Answered {
+        let row = |user: &Assignment| [self.row(LICENSE, license), vec![user.email()]].concat();
+        write([headings(LICENSE), vec!["User".to_owned()]].concat(), users, row).await
     }
 
     fn row<T>(&self, columns: &[Column<T>], item: &T) -> Vec<String> {
@@ -133,9 +127,23 @@ fn headings<T>(columns: &[Column<T>]) -> Vec<String> {
     columns.iter().map(|(heading, _)| (*heading).to_owned()).collect()
 }
 
-/// Writes the headings and the sorted rows.
-fn write(headings: Vec<String>, mut rows: Vec<Vec<String>>) -> Answered {
-    rows.sort();
-    rows.insert(0, headings);
-    Ok(write_out(&spreadsheet::write(rows))?)
+/// Writes the headings, and each part as soon as it is read. The rows are sorted if there is only one part.
+async fn write<T: From<Value>>(
+    mut headings: Vec<String>,
+    mut parts: Parts<'_, T>,
+    row: impl Fn(&T) -> Vec<String>,
+) -> Answered {
+    while let Some(part) = parts.next().await? {
+        let mut rows: Vec<_> = part.items.iter().map(&row).collect();
+        if parts.is_first() {
+            if parts.is_last() {
+                rows.sort();
+            }
+            rows.insert(0, std::mem::take(&mut headings));
+            write_out(&spreadsheet::write(rows))?;
+        } else {
+            write_out(spreadsheet::write(rows).trim_start_matches('\u{feff}'))?;
+        }
+    }
+    Ok(())
 }

@@ -1,13 +1,19 @@
 //! Fetches lists page by page.
 
+use std::marker::PhantomData;
+
 use clap::Args;
 use serde_json::Value;
 
+use super::output::remark;
 use crate::client::api::{FromJson, List, Time};
 use crate::client::{Call, CallError, Client};
 
 /// Maximum number of rows in one page of the API.
 const PAGE_ROWS_MAX: usize = 200;
+
+/// How many rows are read before they are written. A longer list is written in parts, to bound the memory.
+const PART_ROWS: usize = 5_000;
 
 /// Which part of a list to show.
 #[derive(Debug, Clone, Args)]
@@ -36,7 +42,7 @@ impl Paging {
     }
 }
 
-/// The requested part of a list.
+/// Consecutive rows of a list.
 pub(super) struct Listing<T> {
     pub(super) items: Vec<T>,
     pub(super) next_cursor: Option<String>,
@@ -44,30 +50,70 @@ pub(super) struct Listing<T> {
     pub(super) kept_from: Time,
 }
 
-impl<T: From<Value>> Listing<T> {
-    /// Fetches the pages that `paging` asks for.
-    pub(super) async fn fetch(
-        client: &Client,
-        paging: &Paging,
-        call: Call<'_, impl List<Item = T>>,
-    ) -> Result<Self, CallError> {
-        Self::fetch_by(client, paging, ("cursor", "next_cursor"), call).await
+/// Reads the rows that a [`Paging`] asks for, in parts.
+pub(super) struct Parts<'a, T> {
+    client: &'a Client,
+    call: Call<'a>,
+    /// The cursor's query parameter, and its member in a page.
+    cursor_names: (&'a str, &'a str),
+    cursor: Option<String>,
+    /// How many more rows to read.
+    wanted: usize,
+    /// How many parts were read.
+    count: usize,
+    item: PhantomData<T>,
+}
+
+impl<'a, T: From<Value>> Parts<'a, T> {
+    pub(super) fn new(client: &'a Client, paging: &Paging, call: Call<'a, impl List<Item = T>>) -> Self {
+        Self {
+            client,
+            call: call.answered_by(),
+            cursor_names: ("cursor", "next_cursor"),
+            cursor: paging.cursor.clone(),
+            wanted: if paging.all { usize::MAX } else { paging.limit },
+            count: 0,
+            item: PhantomData,
+        }
     }
 
-    /// Like [`Self::fetch`], for a list whose cursor has other names. `cursor_names` are the query parameter and the
-    /// member of a page.
-    pub(super) async fn fetch_by<'a>(
-        client: &Client,
-        paging: &Paging,
-        cursor_names: (&'a str, &str),
-        call: Call<'a, impl List<Item = T>>,
-    ) -> Result<Self, CallError> {
-        let pages = fetch_pages(client, paging, cursor_names, call.answered_by()).await?;
-        Ok(Self {
-            items: pages.items.into_iter().map(T::from).collect(),
-            next_cursor: pages.next_cursor,
-            kept_from: pages.kept_from,
-        })
+    /// Sets the cursor's query parameter and member, for a list that has other names for them.
+    pub(super) fn with_cursor(self, parameter: &'a str, member: &'a str) -> Self {
+        Self {
+            cursor_names: (parameter, member),
+            ..self
+        }
+    }
+
+    /// Whether the part that was just read is the first one.
+    pub(super) const fn is_first(&self) -> bool {
+        self.count == 1
+    }
+
+    /// Whether the part that was just read is the last one.
+    pub(super) const fn is_last(&self) -> bool {
+        self.count > 0 && (self.cursor.is_none() || self.wanted == 0)
+    }
+
+    /// Reads the next part. There is at least one, even if the list is empty.
+    pub(super) async fn next(&mut self) -> Result<Option<Listing<T>>, CallError> {
+        if self.is_last() {
+            return Ok(None);
+        }
+        let (cursor, wanted) = (self.cursor.take(), self.wanted.min(PART_ROWS));
+        let part = fetch_pages(self.client, &self.call, self.cursor_names, cursor, wanted).await;
+        if part.is_err() && self.count > 0 {
+            remark("The list is incomplete.");
+        }
+        let part = part?;
+        self.cursor.clone_from(&part.next_cursor);
+        self.wanted = self.wanted.saturating_sub(part.items.len());
+        self.count += 1;
+        Ok(Some(Listing {
+            items: part.items.into_iter().map(T::from).collect(),
+            next_cursor: part.next_cursor,
+            kept_from: part.kept_from,
+        }))
     }
 }
 
@@ -88,18 +134,22 @@ pub(super) async fn all_items<T: From<Value>>(
     client: &Client,
     call: Call<'_, impl List<Item = T>>,
 ) -> Result<Vec<T>, CallError> {
-    Ok(Listing::fetch(client, &Paging::all(), call).await?.items)
+    let (mut parts, mut items) = (Parts::new(client, &Paging::all(), call), Vec::new());
+    while let Some(part) = parts.next().await? {
+        items.extend(part.items);
+    }
+    Ok(items)
 }
 
 /// The loop over the pages. It is not generic, so that it is compiled only once.
 async fn fetch_pages<'a>(
     client: &Client,
-    paging: &Paging,
+    call: &Call<'a>,
     (parameter, member): (&'a str, &str),
-    call: Call<'a>,
+    mut cursor: Option<String>,
+    wanted: usize,
 ) -> Result<Listing<Value>, CallError> {
-    let wanted = if paging.all { usize::MAX } else { paging.limit };
-    let (mut items, mut cursor, mut kept_from) = (Vec::new(), paging.cursor.clone(), Time::Missing);
+    let (mut items, mut kept_from) = (Vec::new(), Time::Missing);
     loop {
         let rows = PAGE_ROWS_MAX.min(wanted - items.len());
         let call = call.clone().with("limit", Some(rows)).with(parameter, cursor);

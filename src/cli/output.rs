@@ -107,6 +107,52 @@ pub(super) fn json_text(value: &Value) -> String {
     text
 }
 
+/// Writes a JSON object whose first member is a list of any length. The JSON is valid only after [`Self::finish`], so a
+/// program cannot take an incomplete list for the whole.
+pub(super) struct JsonList {
+    name: &'static str,
+    has_items: bool,
+}
+
+impl JsonList {
+    pub(super) const fn new(name: &'static str) -> Self {
+        Self { name, has_items: false }
+    }
+
+    /// Appends items to the list.
+    pub(super) fn write<'a>(&mut self, items: impl IntoIterator<Item = &'a Value>) -> io::Result<()> {
+        items.into_iter().try_for_each(|item| write_out(&self.item_text(item)))
+    }
+
+    /// Ends the list, and appends the members of `rest`, which has at least one.
+    pub(super) fn finish(self, rest: &Value) -> io::Result<()> {
+        write_out(&self.end_text(rest))
+    }
+
+    fn item_text(&mut self, item: &Value) -> String {
+        let before = if self.has_items {
+            ",".to_owned()
+        } else {
+            self.start_text()
+        };
+        self.has_items = true;
+        before + &format!("\n{}", json_text(item).trim_end()).replace('\n', "\n    ")
+    }
+
+    fn start_text(&self) -> String {
+        format!("{{\n  \"{}\": [", self.name)
+    }
+
+    fn end_text(&self, rest: &Value) -> String {
+        let before = if self.has_items {
+            "\n  ".to_owned()
+        } else {
+            self.start_text()
+        };
+        before + &json_text(rest).replacen('{', "],", 1)
+    }
+}
+
 /// Writes to standard output. It is not an error if the reader has closed it, as `head` does.
 pub(crate) fn write_out(text: &str) -> io::Result<()> {
     let mut out = io::stdout().lock();
@@ -257,6 +303,8 @@ fn push_line(text: &mut String, line: &str) {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     const PLAIN: Page = Page { colour: false };
@@ -286,6 +334,16 @@ mod tests {
     #[test]
     fn json_escapes_characters_that_change_the_layout() {
         assert_eq!(json_text(&"é\u{202e}\u{2028}".into()), "\"é\\u202e\\u2028\"\n");
+    }
+
+    #[test]
+    fn a_list_that_is_written_item_by_item_equals_the_whole() {
+        for items in [vec![], vec![json!({"a": [1, "\n"]}), json!(2)]] {
+            let mut list = JsonList::new("items");
+            let text: String = items.iter().map(|item| list.item_text(item)).collect();
+            let whole = json_text(&json!({"items": items, "next": null}));
+            assert_eq!(text + &list.end_text(&json!({"next": null})), whole);
+        }
     }
 
     #[test]

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use anyhow::anyhow;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::Answered;
 use super::cells::cell;
-use super::output::{Output, json_text, remark, write_out};
+use super::output::{JsonList, Output, remark};
 use super::resource::Kind;
 use crate::client::Client;
-use crate::client::api::{self, ErasureReport, Object, PersonalData};
+use crate::client::api::{self, ErasureReport, Object};
 
 /// The timeout of a call. It is long, because the server reads the whole audit log for each call.
 const WITHIN: Duration = Duration::from_secs(3_600);
@@ -30,29 +30,26 @@ const REPORT: Kind<ErasureReport> = Kind {
 };
 
 /// Writes all pages of the export as one JSON object. `whose` is the request body, which names a customer or a person.
+/// The audit records, whose number has no limit, are written as they arrive.
 pub(super) async fn export(client: &Client, mut whose: Value) -> Answered {
-    let read = async |whose: &Value| client.call(api::export_personal_data(whose).within(WITHIN)).await;
-    let mut data = read(&whose).await?;
-    let take_cursor = |page: &mut PersonalData| {
-        let cursor = page.next_cursor();
-        page.json_mut().as_object_mut()?.remove("next_cursor");
-        cursor
-    };
-    let mut next = take_cursor(&mut data);
+    let (mut records, mut rest) = (JsonList::new("audit_records"), Map::new());
     for pages in 1.. {
+        let mut page = client.call(api::export_personal_data(&whose).within(WITHIN)).await?;
+        let next = page.next_cursor();
+        // The lists are joined in the JSON, so that lists which only a newer server has are complete too.
+        for (name, value) in page.json_mut().as_object_mut().map_or_default(std::mem::take) {
+            match (name.as_str(), rest.get_mut(&name), value) {
+                ("audit_records", _, Value::Array(items)) => records.write(&items)?,
+                (_, Some(Value::Array(items)), Value::Array(more)) => items.extend(more),
+                ("next_cursor", ..) | (_, Some(_), _) => {}
+                (_, None, value) => drop(rest.insert(name, value)),
+            }
+        }
         let Some(cursor) = next else { break };
         remark(&format!("Read page {pages}."));
         whose["cursor"] = cursor.into();
-        let mut page = read(&whose).await?;
-        next = take_cursor(&mut page);
-        // The lists are joined in the JSON, so that lists which only a newer server has are complete too.
-        for (name, items) in data.json_mut().as_object_mut().into_iter().flatten() {
-            if let (Some(items), Some(more)) = (items.as_array_mut(), page.json_mut()[name].as_array_mut()) {
-                items.append(more);
-            }
-        }
     }
-    Ok(write_out(&json_text(data.json()))?)
+    Ok(records.finish(&rest.into())?)
 }
 
 pub(super) async fn erase(client: &Client, output: Output, whose: &Value, is_confirmed: bool) -> Answered {

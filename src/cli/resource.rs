@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 
 use super::Answered;
 use super::cells::minute;
-use super::listing::{Listing, Paging};
-use super::output::{Cell, Output, Page, remark, remark_all};
+use super::listing::{Listing, Paging, Parts};
+use super::output::{Cell, JsonList, Output, Page, remark, remark_all};
 use crate::client::api::{FromJson, List, Object, Time};
 use crate::client::{Call, Client};
 
@@ -18,7 +18,7 @@ pub(super) struct Kind<T: 'static> {
     pub(super) columns: &'static [Column<T>],
     /// The lines of an item's details.
     pub(super) lines: &'static [Column<T>],
-    /// The sort key for the table of a complete list. The API sorts most lists by random ids.
+    /// The sort key for the table of a list that is read at once. The API sorts most lists by random ids.
     pub(super) order: fn(&T) -> String,
     /// The message for an empty list.
     pub(super) none: &'static str,
@@ -44,7 +44,19 @@ impl<T: Object + FromJson> Kind<T> {
         paging: &Paging,
         call: Call<'_, impl List<Item = T>>,
     ) -> Answered {
-        self.write(output, &Listing::fetch(client, paging, call).await?)
+        self.write_parts(output, Parts::new(client, paging, call)).await
+    }
+
+    /// Writes each part of a list as soon as it is read.
+    pub(super) async fn write_parts(&self, output: Output, mut parts: Parts<'_, T>) -> Answered {
+        let mut json = JsonList::new("items");
+        while let Some(part) = parts.next().await? {
+            self.write_rows(output, &mut json, &part, parts.is_first())?;
+            if parts.is_last() {
+                return self.write_end(output, json, &part, parts.is_first());
+            }
+        }
+        Ok(())
     }
 
     /// Fetches and writes a list that has no pages.
@@ -59,21 +71,37 @@ impl<T: Object + FromJson> Kind<T> {
 
     /// Writes a list.
     pub(super) fn write(&self, output: Output, list: &Listing<T>) -> Answered {
-        let items: Vec<_> = list.items.iter().map(T::json).collect();
-        let mut answer = json!({"items": items, "next_cursor": list.next_cursor});
-        match &list.kept_from {
-            Time::At(time) => answer["kept_from"] = json!(time),
-            Time::Null => answer["kept_from"] = Value::Null,
-            Time::Missing => {}
+        let mut json = JsonList::new("items");
+        self.write_rows(output, &mut json, list, true)?;
+        self.write_end(output, json, list, true)
+    }
+
+    fn write_rows(&self, output: Output, json: &mut JsonList, part: &Listing<T>, is_first: bool) -> Answered {
+        if output.is_json() {
+            return Ok(json.write(part.items.iter().map(T::json))?);
         }
-        output.answer(&answer, |page| {
-            let mut items: Vec<_> = list.items.iter().collect();
-            if list.next_cursor.is_none() {
+        Ok(output.answer(&Value::Null, |page| {
+            let mut items: Vec<_> = part.items.iter().collect();
+            if is_first && part.next_cursor.is_none() {
                 items.sort_by_cached_key(|item| (self.order)(item));
             }
-            table(*page, self.columns, items)
-        })?;
-        if list.items.is_empty() {
+            let text = table(*page, self.columns, items);
+            text.split_inclusive('\n').skip(usize::from(!is_first)).collect()
+        })?)
+    }
+
+    /// Writes what follows the rows. `list` is the last part.
+    fn write_end(&self, output: Output, json: JsonList, list: &Listing<T>, is_first: bool) -> Answered {
+        let mut rest = json!({"next_cursor": list.next_cursor});
+        match &list.kept_from {
+            Time::At(time) => rest["kept_from"] = json!(time),
+            Time::Null => rest["kept_from"] = Value::Null,
+            Time::Missing => {}
+        }
+        if output.is_json() {
+            json.finish(&rest)?;
+        }
+        if is_first && list.items.is_empty() {
             remark(self.none);
         } else if let Some(cursor) = &list.next_cursor {
             remark(&format!(

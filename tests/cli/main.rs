@@ -24,6 +24,7 @@ mod founding;
 mod import;
 mod limits;
 mod login;
+mod long_lists;
 mod lost_access;
 mod mistakes;
 mod node;

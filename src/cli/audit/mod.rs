@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 use super::Answered;
 use super::cells::{cell, first_filled, joined, minute, text};
 use super::connection::Connection;
-use super::listing::{Listing, Paging};
+use super::listing::{Paging, Parts};
 use super::output::{Cell, Output};
 use super::resource::Kind;
 use super::{parse, unit_flags};
@@ -255,7 +255,7 @@ impl List {
             .with("about", self.about)
             .with("from", self.from)
             .with("to", self.to);
-        let found = Listing::fetch_by(client, &self.paging, ("before", "next_before"), call).await?;
-        KIND.write(output, &found)
+        let parts = Parts::new(client, &self.paging, call).with_cursor("before", "next_before");
+        KIND.write_parts(output, parts).await
     }
 }

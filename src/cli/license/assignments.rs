@@ -7,7 +7,7 @@ use super::Which;
 use crate::cli::Answered;
 use crate::cli::cells::{cell, minute, number};
 use crate::cli::export::Exportable;
-use crate::cli::listing::all_items;
+use crate::cli::listing::{Paging, Parts};
 use crate::cli::output::{Cell, Output, remark, remark_all};
 use crate::cli::request_body::set;
 use crate::cli::resource::Kind;
@@ -68,9 +68,9 @@ impl List {
         if !self.paging.csv {
             return kind.list(client, output, &self.paging.paging, call).await;
         }
-        let seats = all_items(client, call).await?;
         let license = client.call(api::get_license(&self.which.license)).await?;
-        self.paging.write_users(&license, seats.iter().map(Assignment::email))
+        let seats = Parts::new(client, &Paging::all(), call);
+        self.paging.write_users(&license, seats).await
     }
 }
 
