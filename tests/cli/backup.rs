@@ -152,6 +152,8 @@ fn a_backup_with_changes_that_reverted_nodes_have_lost_is_kept_and_named() {
     create(&dev);
     assert!(!fs::exists(ordinary["location"].as_str().unwrap()).unwrap());
     assert!(fs::exists(location).unwrap() && metric(&dev, "usher_backup_ahead") > 0.0);
+    dev.usher("status").expect_code(2);
+    assert!(dev.usher("customer erase EXAMPLE-1").out.contains(location));
 
     fs::remove_file(location).unwrap();
     create(&dev);
@@ -361,6 +363,11 @@ fn epochs_that_share_a_backup_folder_are_pruned_separately_and_restore_asks_whic
     let (original, recovered) = (place.server(KEEP_TWO), place.server_in("mistake", KEEP_TWO));
     // The new epoch begins with a scheduled backup, which must be older than the requested ones.
     status_shows(&recovered, "healthy: a single server with a current backup");
+    create(&recovered);
+    assert!(
+        !fs::exists(first["location"].as_str().unwrap()).unwrap(),
+        "a backup from before the recovery expires"
+    );
     let made = [&original, &recovered, &original, &recovered].map(|dev| {
         // Otherwise two backups could have the same time, and either would count as the newer one.
         dev.usher("customer create Acme").expect_code(0);
@@ -369,7 +376,9 @@ fn epochs_that_share_a_backup_folder_are_pruned_separately_and_restore_asks_whic
     let listed = place.listed();
     assert_eq!(listed.len(), 4, "{listed:?}");
     let exists = |backup: &Value| fs::exists(backup["location"].as_str().unwrap()).unwrap();
-    assert!(made.iter().all(exists) && !exists(&first));
+    assert!(made.iter().all(exists));
+    let lacking = made[2]["location"].as_str().unwrap();
+    status_shows(&recovered, &format!("{lacking} has changes that the cluster has lost"));
 
     drop(original);
     let status = status_shows(&place.server(KEEP_TWO), "last good backup");

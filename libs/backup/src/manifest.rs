@@ -45,6 +45,11 @@ impl Manifest {
     pub(crate) fn shares_epoch_with(&self, other: &Self) -> bool {
         self.is_of_epoch(other.epoch, other.epoch_id.as_deref())
     }
+
+    /// Whether the backup is of an earlier epoch than `other`, and was made before the epoch of `other` began.
+    pub(crate) fn precedes_epoch_of(&self, other: &Self) -> bool {
+        self.epoch < other.epoch && Some(self.at) <= other.epoch_since
+    }
 }
 
 /// The file that is written beside a backup after it was read back. It marks the backup as good.

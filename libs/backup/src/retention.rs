@@ -23,8 +23,8 @@ pub struct Retention {
 
 impl Retention {
     /// Deletes the expired backups after the backup `new` has succeeded. An expired backup stays if it has audit
-    /// records that the next backup lacks. The backups in `kept` and those of other epochs are neither counted nor
-    /// deleted: they may contain changes that the ledger has lost, or belong to nodes that still run.
+    /// records that the next backup lacks. Two kinds are neither counted nor deleted: those in `kept`, which may have
+    /// changes that the ledger has lost, and those that another epoch made while this one ran.
     pub async fn apply(self, store: &Store, new: Name, kept: &[Name]) -> Result<(), Error> {
         let own = store.receipt(new).await?.manifest;
         let mut listed = store.list().await?;
@@ -32,7 +32,7 @@ impl Retention {
         let mut audit_missing = BTreeMap::new();
         for backup in listed.iter().filter(|backup| backup.is_good) {
             if let Ok(Receipt { manifest, .. }) = store.receipt(backup.name).await
-                && manifest.shares_epoch_with(&own)
+                && (manifest.shares_epoch_with(&own) || manifest.precedes_epoch_of(&own))
             {
                 audit_missing.insert(backup.name, manifest.audit_missing);
             }

@@ -194,17 +194,17 @@ async fn a_backup_from_before_the_clock_was_set_back_is_not_the_newest() {
 }
 
 #[tokio::test]
-async fn concurrent_epochs_keep_their_own_backups_and_both_are_listed_as_newest() {
+async fn earlier_epochs_expire_but_concurrent_ones_keep_their_backups_and_are_listed_as_newest() {
     let retention = Retention {
         last: 1.try_into().unwrap(),
         days: 0,
     };
     // Two separate recoveries of one cluster get the same epoch number.
-    for (one, other) in [((0, 0), (1, 15)), ((1, 5), (1, 15))] {
+    for (one, other, kept_at_first) in [((0, 0), (1, 15), &[20][..]), ((1, 5), (1, 15), &[20, 10])] {
         let (mut folder, now) = (Folder::new(), Timestamp::from_second(100).unwrap());
         for (second, epoch, kept, newest) in [
             (10, one, vec![10], vec![10]),
-            (20, other, vec![20, 10], vec![20]),
+            (20, other, kept_at_first.to_vec(), vec![20]),
             (30, one, vec![30, 20], vec![30, 20]),
             (40, other, vec![40, 30], vec![40, 30]),
         ] {

@@ -279,5 +279,12 @@ async fn notes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> 
     if usher_billing::api::sales_of(api, &whose.customers).await != (Vec::new(), Vec::new()) {
         notes.push("Stripe keeps its customer, payments and invoices.".to_owned());
     }
+    if let Some(ahead) = api.config().backups.report().and_then(|report| report.ahead) {
+        notes.push(format!(
+            "Backups with changes that the cluster has lost keep this data until you delete them. Their number is {}, \
+             and the newest is {}.",
+            ahead.count, ahead.newest
+        ));
+    }
     Ok(notes)
 }

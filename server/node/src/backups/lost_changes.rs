@@ -1,7 +1,7 @@
 //! Finds the backups that have changes which the ledger lacks.
 //!
-//! If all nodes are reverted to earlier snapshots of their machines, they cannot notice that themselves. The backups
-//! that were made in between then have the only copy of the lost changes.
+//! A cluster loses changes when it is restored or recovered from an earlier state, or when all nodes are reverted to
+//! snapshots of their machines. The backups that were made in between then have the only copy of those changes.
 
 use std::collections::BTreeMap;
 
@@ -9,6 +9,8 @@ use anyhow::Result;
 use backup::{Listed, Manifest, Name, Store};
 use raft::Cluster;
 use storage::checkpoint::StateFile;
+
+use super::time::cluster_time;
 
 /// The hash of the last of the first `records` audit records. `None` if there is none, or if it was deleted together
 /// with its neighbours.
@@ -54,8 +56,12 @@ impl LostChanges {
             };
             let (epoch, id) =
                 cluster.ledger(|ledger| (ledger.seq().epoch(), ledger.epoch().map(|it| it.id.to_string())));
-            let is_own = receipt.manifest.is_of_epoch(epoch, id.as_deref());
-            if is_own && !receipt.has_lost_changes && !is_continued(cluster, &receipt.manifest).await? {
+            if !receipt.manifest.is_of_epoch(epoch, id.as_deref()) {
+                // The receipt stays unchanged, because the backup's own epoch may still run and read it.
+                self.0.insert(name, !is_ancestor(cluster, &receipt.manifest).await?);
+                continue;
+            }
+            if !receipt.has_lost_changes && is_continued(cluster, &receipt.manifest).await? == Some(false) {
                 // The receipt keeps the finding, because a comparison is possible only while the records are kept.
                 receipt.has_lost_changes = true;
                 tracing::warn!(%name, "a backup has changes that the ledger lacks");
@@ -63,17 +69,34 @@ impl LostChanges {
                     tracing::warn!(%error, "cannot note the lost changes in the backup's receipt");
                 }
             }
-            self.0.insert(name, is_own && receipt.has_lost_changes);
+            self.0.insert(name, receipt.has_lost_changes);
         }
         Ok(())
     }
 }
 
-/// Whether the ledger has the backup's last audit record, as far as this node can tell.
-async fn is_continued(cluster: &Cluster, backup: &Manifest) -> Result<bool> {
-    if backup.audit_records > cluster.ledger(ledger::Ledger::audit_size) {
+/// Whether the ledger has everything that a backup of another epoch has.
+async fn is_ancestor(cluster: &Cluster, backup: &Manifest) -> Result<bool> {
+    let Some(epoch) = cluster.ledger(|ledger| ledger.epoch().cloned()) else {
+        return Ok(false);
+    };
+    // Compare the times too, because changes such as the use of a meter have no audit record.
+    if backup.epoch >= epoch.number || cluster_time(backup.at) > epoch.continues_from {
         return Ok(false);
     }
+    // The ledger knows only where its last epoch began, so the time alone proves nothing about older ones.
+    Ok(is_continued(cluster, backup)
+        .await?
+        .unwrap_or(backup.epoch + 1 == epoch.number))
+}
+
+/// Whether the ledger has the backup's last audit record; `None` if this node cannot compare them.
+async fn is_continued(cluster: &Cluster, backup: &Manifest) -> Result<Option<bool>> {
+    if backup.audit_records > cluster.ledger(ledger::Ledger::audit_size) {
+        return Ok(Some(false));
+    }
     let own = last_audit_hash(cluster.latest_history().await?, backup.audit_records).await?;
-    Ok(own.is_none() || backup.last_audit_hash.is_none() || own == backup.last_audit_hash)
+    Ok(own
+        .zip(backup.last_audit_hash.as_ref())
+        .map(|(own, other)| own == *other))
 }
