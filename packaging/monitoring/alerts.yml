@@ -356,6 +356,15 @@ groups:
           summary: "{{ $labels.job }} cannot apply subscriptions from Stripe to its licenses."
           runbook: docs/sell/billing.md#outages-and-restores
 
+      - alert: UsherWebhookDisabled
+        expr: max by (job) (usher_webhooks_disabled) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has disabled a webhook endpoint that failed."
+          runbook: docs/sell/webhooks.md#failures
+
       - alert: UsherStripeRefuses
         expr: sum by (job) (increase(usher_stripe_refusals_total[1h])) > 0
         labels:

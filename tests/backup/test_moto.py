@@ -52,7 +52,7 @@ def check(node: BackedUp, service: Service, destination: str) -> None:
     assert node.json(f"backup verify {destination} --key-file key", CREDENTIALS)["location"] == made["location"]
     service.denied = "DELETE"
     node.json("backup create")
-    assert "cannot delete" in node.json("status")["backups"]["warnings"][0]
+    assert "cannot delete" in node.json("status", code=2)["backups"]["warnings"][0]
     service.denied = ""
     last = node.json("backup create")["location"]
     assert [backup["location"] for backup in node.json(f"backup list {destination}", CREDENTIALS)["items"]] == [last]

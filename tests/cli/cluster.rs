@@ -78,8 +78,9 @@ fn the_exit_code_of_status_shows_how_many_nodes_may_fail() {
         (&healthy["state"], &healthy["cluster"]["voters"]),
         (&"healthy".into(), &3.into())
     );
-    demo.kill(&healthy["cluster"]["leader"]);
-    let degraded = status(2);
+    let mut nodes = healthy["cluster"]["nodes"].as_array().unwrap().iter();
+    demo.kill(&nodes.find(|node| node["role"] == "voter").unwrap()["id"]);
+    let degraded = demo.usher("status -o json").expect_code(2).json();
     assert_eq!(degraded["state"], "degraded");
     demo.usher("license list").expect_code(0);
     demo.kill(&degraded["cluster"]["leader"]);

@@ -124,7 +124,8 @@ impl Three {
     /// Waits until the cluster has three voters with the whole history, and returns its status.
     pub(crate) fn whole(&self) -> Value {
         wait_for("three complete nodes", || {
-            let status = Some(self.ask(0, "status")).filter(|ended| ended.code == 0)?.json();
+            let works = |ended: &Ended| ended.code == 0 || ended.out.contains("all nodes work");
+            let status = Some(self.ask(0, "status")).filter(works)?.json();
             let nodes = status["cluster"]["nodes"].as_array()?;
             (nodes.len() == 3 && nodes.iter().all(|node| node["audit_missing"] == 0)).then(|| status["cluster"].clone())
         })

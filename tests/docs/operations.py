@@ -85,7 +85,7 @@ class Operations:
             listed = self._first.json("usher status").get("cluster", {}).get("nodes", [])
             return bool(listed) and all(node["id"] != lost for node in listed)
 
-        # For its first seconds, the lost node still counts as healthy.
+        # For its first seconds, the leader still counts on the lost node.
         until(is_replaced, "the removal of the lost node", 30)
         self.status(Block(block.file, block.line, block.heading, "sh", "usher status"))
 

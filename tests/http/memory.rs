@@ -42,6 +42,8 @@ async fn node_with_full_memory_starts_no_session_and_serves_running_ones() {
     let acquire = json!({"license_key": sold.key, "hardware_id": "running-machine", "request_id": "the-first-request"});
     let refused = full.public("POST", "/licenses/acquire", &acquire).await;
     assert_eq!(refused.problem(503, "MEMORY_FULL")["retry_after"], 30);
+    let cluster = full.get("/cluster").await.expect(200);
+    assert!(cluster["impairment"].to_string().contains("is full"), "{cluster}");
 
     let seat = free.public("POST", "/licenses/acquire", &acquire).await.expect(200);
     let repeated = full.public("POST", "/licenses/acquire", &acquire).await.expect(200);

@@ -18,6 +18,8 @@ from .test_grants import TERMS
 from .world import Installation, World
 
 YEAR = 365 * DAY
+# The nodes serve applications, but have no backups or a wrong clock.
+NEEDS_ATTENTION = "degraded: all nodes work"
 
 
 class Calendar:
@@ -98,13 +100,13 @@ def test_site_recovers_after_its_grant_expired_while_it_was_off(world: World) ->
     calendar = Calendar(site, world.offline)
     calendar.pass_while_off(77 * DAY)
     calendar.confirm(site, says(site, "status", "The grant expires within 14 days"))
-    says(site, "status", "healthy")
+    says(site, "status", NEEDS_ATTENTION)
 
     calendar.pass_while_off(91 * DAY)
     assert "`usher grant renew`" in says(site, "status", "degraded: the certificate has expired")
     cross_the_gap(world, site)
     site.usher("grant install last.grant")
-    assert site.seats(key, "a") == ["gold"] and "cluster clock" not in says(site, "status", "healthy")
+    assert site.seats(key, "a") == ["gold"] and "cluster clock" not in says(site, "status", NEEDS_ATTENTION)
 
     # The vendor would refuse a request with the date of the cluster clock.
     calendar.pass_while_off(3 * YEAR)
@@ -166,7 +168,7 @@ def test_one_clock_ten_years_ahead_does_not_move_the_cluster_clock(world: World)
     vendor.start(3)
     until(lambda: vendor.shell("usher cluster transfer node-3").returncode == 0)
     until(lambda: vendor.usher("key show", node=3) == vendor.usher("key show"), "it takes its peers' certificate")
-    says(vendor, "status", "healthy")
+    says(vendor, "status", NEEDS_ATTENTION)
     assert vendor.usher("status")["cluster"]["at"] < f"{datetime.now(UTC).year + 2}"
     assert vendor.seats(key, "a", node=3) == ["gold"]
     vendor.nodes[2].stop()
@@ -199,7 +201,7 @@ def test_status_counts_only_nodes_with_a_valid_certificate_as_serving(world: Wor
     assert "no other node has valid certificates" in said(vendor, "cluster remove 1")
     for node in (2, 3):
         vendor.usher("key install without-sites", node)
-    says(vendor, "status", "healthy: one node may fail")
+    says(vendor, "status", NEEDS_ATTENTION)
     vendor.usher("cluster can-stop 1")
     vendor.nodes[1].stop()
     assert vendor.seats(key, "a", node=2) == ["gold"]
@@ -219,7 +221,7 @@ def test_status_reports_a_custom_tls_certificate_that_expires_on_one_node(world:
     calendar.confirm(vendor, says(vendor, "status", "(node-3) has an expired TLS certificate"))
     assert vendor.seats(key, "a") == ["gold"]
     vendor.run(renew)
-    says(vendor, "status", "healthy: one node may fail")
+    says(vendor, "status", NEEDS_ATTENTION)
 
 
 def test_nodes_whose_clock_is_reset_to_1970_still_reach_their_peers(world: World) -> None:

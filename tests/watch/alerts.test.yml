@@ -390,6 +390,16 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{alertname="UsherBackupFails",job="bad"}', value: 1}]
 
+  - name: a webhook endpoint was disabled
+    interval: 1m
+    input_series:
+      - {series: 'usher_webhooks_disabled{job="bad"}', values: 0 1x4}
+      - {series: 'usher_webhooks_disabled{job="good"}', values: 0x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="UsherWebhookDisabled",job="bad"}', value: 1}]
+
   - name: a backup has changes that the cluster has lost
     interval: 1m
     input_series:

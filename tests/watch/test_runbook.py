@@ -142,7 +142,7 @@ def test_runbook_steps_find_failing_backups(nodes: Nodes, runbook: Runbook) -> N
     with nodes.backups_denied():
         leader.run("! usher backup create")
         expect(leader.problems() == {"backup": "fail"}, "doctor finds the failure", leader.problems())
-        expect_in(leader.run("usher status"), "Read-only")
+        expect_in(leader.fails("usher status"), "Read-only")
     runbook.step("No recent backup", leader)
     expect(not leader.problems(), "backups work again", leader.problems())
 

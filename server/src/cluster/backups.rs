@@ -23,6 +23,9 @@ use super::about::{Asked, ask_all};
 /// How long a backup that is due may take before it is reported as overdue.
 const OVERDUE_AFTER: Span = Span::from_secs(30 * 60);
 
+/// How long a new cluster may be without a backup before that needs attention.
+const SET_UP_WITHIN: Span = Span::from_secs(86_400);
+
 const SET_UP: &str = "Run `usher backup key`, then set backup.recovery_key and backup.destination on every node.";
 
 /// The backups of the cluster. Available without a quorum.
@@ -147,21 +150,37 @@ pub(super) fn warnings(nodes: &[Asked], now: At) -> Vec<String> {
     warnings
 }
 
+/// Whether a warning needs a person now. On the day after a cluster got its second node, the lack of a first backup
+/// does not.
+pub(super) fn need_attention(nodes: &[Asked], now: At, formed_at: Option<At>) -> bool {
+    let is_new = formed_at.is_some_and(|at| now.since(at) < SET_UP_WITHIN);
+    let lacks_first = nodes.iter().filter_map(report).all(|it| it.last_good.is_none());
+    warnings(nodes, now).len() > usize::from(is_new && lacks_first)
+}
+
 fn lost_changes_warning(Ahead { count, newest }: &Ahead) -> String {
     let kept = match count {
         1 => "The backup is kept.".to_owned(),
         _ => format!("It is the newest of {count} such backups, which are all kept."),
     };
     format!(
-        "The backup {newest} has changes that the cluster has lost, as after its machines were reverted to snapshots. \
-         {kept} To get the changes back, see /docs/runbook.html#a-backup-has-lost-changes."
+        "The backup {newest} has changes that the cluster has lost, as after a restore or a return to \
+         snapshots. {kept} To get the changes back, see /docs/runbook.html#a-backup-has-lost-changes."
     )
 }
 
 /// Whether this node knows a good backup, and the next backup is not overdue.
 pub(super) fn are_current(api: &Api, now: At) -> bool {
-    let due = |own: Report| Some(own.last_good?.at.after(own.interval));
-    let due = api.config().backups.report().and_then(due);
+    api.config().backups.report().is_some_and(|own| is_current(&own, now))
+}
+
+/// Like [`are_current`], for any of the nodes.
+pub(super) fn are_current_on_any(nodes: &[Asked], now: At) -> bool {
+    nodes.iter().filter_map(report).any(|it| is_current(it, now))
+}
+
+fn is_current(report: &Report, now: At) -> bool {
+    let due = report.last_good.as_ref().map(|good| good.at.after(report.interval));
     due.is_some_and(|due| now <= due.after(OVERDUE_AFTER))
 }
 
@@ -253,6 +272,13 @@ pub(crate) async fn create_backup(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_cluster_without_backups_needs_attention_after_its_first_day() {
+        let hour = |count: u64| At::from_ms(count * 3_600_000);
+        let needs = [28, 29].map(|now| need_attention(&[], hour(now), Some(hour(5))));
+        assert_eq!(needs, [false, true]);
+    }
 
     #[test]
     fn the_newest_backup_of_any_node_decides_whether_one_is_overdue() {

@@ -30,7 +30,7 @@ use super::about::About;
 use super::ends::{self, End};
 use super::public_certificates::PublicCertificate;
 use super::signers::{self, Certificates};
-use super::{backups, notices};
+use super::{backups, notices, quota_warnings};
 
 /// The cluster as seen by the responding node. Available without a quorum.
 #[derive(Debug, Serialize, ToSchema)]
@@ -70,6 +70,9 @@ pub(crate) struct ClusterView {
     clock_notice: Option<String>,
     /// Other problems that need an operator's attention, such as a node that runs twice. Each notice says what to do.
     notices: Vec<String>,
+    /// Whether a person must act to prevent a loss. The reason is in `clock_notice` or `notices`, or in the warnings
+    /// about backups or limits.
+    needs_attention: bool,
     /// The earliest expiry of the cluster certificate among the responding nodes. A node without a valid certificate
     /// grants and renews no seats. The value is 1970-01-01 if a node has no certificate yet.
     certified_until: Timestamp,
@@ -227,6 +230,25 @@ pub(super) async fn view(api: &Api) -> ClusterView {
     let of_sites = usher_sites::notices::alerts(api).await;
     let public_certificates = PublicCertificate::all(api);
     let of_names = public_certificates.iter().filter_map(|it| it.problem.clone()).collect();
+    let impairment = signers::impairment(certificates, &status).or_else(|| of_nodes.full_memory());
+    let clock_notice = cluster_notice(api.cluster(), &status);
+    let problems = [
+        problems(api),
+        of_ends,
+        of_sites,
+        of_payments,
+        of_names,
+        of_nodes.notices,
+    ]
+    .concat();
+    let needs_attention = !problems.is_empty()
+        || clock_notice.is_some()
+        || api.cluster().ledger(|ledger| {
+            backups::need_attention(&of_nodes.reports, status.at, second_node_joined_at(ledger))
+                || quota_warnings::quota(api.space(ledger)).is_some()
+        });
+    // These notices end without a person's help.
+    let passing = of_nodes.erasing.into_iter().chain(new_epoch_notice(api)).collect();
     let missing = api.cluster().audit_missing();
     let read = |ledger: &Ledger| {
         let present = ledger.nodes().filter(|node| node.removed_at.is_none());
@@ -260,8 +282,9 @@ pub(super) async fn view(api: &Api) -> ClusterView {
         },
         at: Timestamp(status.at),
         system_time: status.system_time.map(Timestamp),
-        clock_notice: cluster_notice(api.cluster(), &status),
-        notices: [notices(api), of_ends, of_sites, of_payments, of_names, of_nodes.notices].concat(),
+        clock_notice,
+        notices: [problems, passing].concat(),
+        needs_attention,
         single_server: SingleServer::of(api, &status),
         public_certificates,
         other_public_names: api
@@ -272,7 +295,7 @@ pub(super) async fn view(api: &Api) -> ClusterView {
             .collect(),
         private_keys: of_nodes.private_keys,
         certified_until: Timestamp(certificates.iter().map(|it| it.until).min().unwrap_or_default()),
-        impairment: signers::impairment(certificates, &status),
+        impairment,
         ends,
         former_names: match &api.config().api_tls {
             Some(tls) if tls.own_until().is_none() => api.cluster().ledger(usher_node::former_names::all),
@@ -284,8 +307,13 @@ pub(super) async fn view(api: &Api) -> ClusterView {
     }
 }
 
-fn notices(api: &Api) -> Vec<String> {
-    let first_day = api.cluster().ledger(|ledger| {
+fn second_node_joined_at(ledger: &Ledger) -> Option<At> {
+    ledger.nodes().nth(1).map(|node| node.admitted_at)
+}
+
+/// What to check on the first day after a restore, a recovery or a correction of the clock.
+fn new_epoch_notice(api: &Api) -> Option<String> {
+    api.cluster().ledger(|ledger| {
         let epoch = ledger.epoch()?;
         let from = Timestamp(epoch.continues_from);
         let advice = match epoch.cause.set_back_to() {
@@ -299,7 +327,10 @@ fn notices(api: &Api) -> Vec<String> {
         };
         let until = Timestamp(ledger.unsettled_until()?);
         Some(format!("{advice} Until {until}, applications whose license is refused keep their offline grace."))
-    });
+    })
+}
+
+fn problems(api: &Api) -> Vec<String> {
     api.cluster()
         .notices()
         .iter()
@@ -309,9 +340,9 @@ fn notices(api: &Api) -> Vec<String> {
         .chain(super::endless::warning(api))
         .chain(api.cluster().ledger(usher_sites::spare_seats::urgent_notices))
         .chain(api.cluster().ledger(usher_notices::mail::health::warning))
+        .chain(api.cluster().ledger(usher_notices::webhooks::warnings))
         .chain(api.cluster().ledger(usher_billing::refusal::warning))
         .chain(api.cluster().ledger(usher_billing::api::offer_warning))
-        .chain(first_day)
         .collect()
 }
 

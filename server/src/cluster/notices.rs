@@ -12,7 +12,7 @@ use usher_node::limits::disk;
 use usher_node::limits::memory::MemoryUse;
 use usher_node::workers::WorkerReport;
 
-use super::about::About;
+use super::about::{About, Asked};
 use super::signers::Certificates;
 
 /// How long to wait for each node. It is short, because the cluster's status is needed most when nodes are down.
@@ -21,15 +21,35 @@ const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
 /// What the nodes report about themselves.
 #[derive(Default)]
 pub(crate) struct OfNodes {
-    /// One notice for each node with low memory or disk space, refused connections, a closed public port or an
-    /// unfinished erasure, and one for each worker that has panicked recently.
+    /// One notice for each node with low memory or disk space, refused connections or a closed public port, and one for
+    /// each worker that has panicked recently.
     pub(super) notices: Vec<String>,
+    /// One notice for each node that has not finished an erasure.
+    pub(super) erasing: Vec<String>,
+    /// The reports of the nodes that responded.
+    pub(super) reports: Vec<Asked>,
     /// The private keys that were left on nodes, each as `NODE:PATH`.
     pub(super) private_keys: Vec<String>,
     /// The certificates of the nodes that are not sealed.
     pub(crate) certificates: Vec<Certificates>,
     /// The name and the `[acme]` settings of each node.
     acme: Vec<(Arc<str>, String)>,
+}
+
+impl OfNodes {
+    /// Explains that new sessions are refused, if the memory of a node is full.
+    pub(super) fn full_memory(&self) -> Option<String> {
+        let is_full = |node: &&Asked| {
+            node.about
+                .as_ref()
+                .and_then(|it| it.memory)
+                .is_some_and(|it| it.is_full)
+        };
+        let Asked { id, name, .. } = self.reports.iter().find(is_full)?;
+        Some(format!(
+            "the memory of node {id} ({name}) is full; new sessions are refused"
+        ))
+    }
 }
 
 pub(crate) async fn of_nodes(cluster: &Cluster, status: &ClusterStatus, own: &Certificates) -> OfNodes {
@@ -46,6 +66,8 @@ pub(crate) async fn of_nodes(cluster: &Cluster, status: &ClusterStatus, own: &Ce
     );
     for one in join_all(each).await.into_iter().flatten() {
         all.notices.extend(one.notices);
+        all.erasing.extend(one.erasing);
+        all.reports.extend(one.reports);
         all.private_keys.extend(one.private_keys);
         all.acme.extend(one.acme);
         all.certificates.extend(one.certificates);
@@ -65,7 +87,7 @@ pub(crate) async fn of_nodes(cluster: &Cluster, status: &ClusterStatus, own: &Ce
 
 async fn of_node(cluster: &Cluster, node: NodeId, own: &Certificates) -> Option<OfNodes> {
     let facts = timeout(ANSWERS_WITHIN, cluster.facts_of(node)).await.ok()??;
-    let about = About::of(&facts)?;
+    let mut about = About::of(&facts)?;
     let certificates = Vec::from_iter(own.of_other(cluster, node, &about));
     let node_name = cluster.ledger(|ledger| Some(ledger.node(node)?.name.clone()))?;
     let notice = |WorkerReport { name, panics, failure }| {
@@ -82,21 +104,28 @@ async fn of_node(cluster: &Cluster, node: NodeId, own: &Certificates) -> Option<
     };
     let memory = about.memory.and_then(MemoryUse::warning);
     let short = memory.into_iter().chain(facts.disk_free_bytes.and_then(disk::warning));
-    let short = short.chain(about.refused_connection);
+    let short = short.chain(about.refused_connection.take());
     let erasing =
         "is still removing erased personal data from its files. Its answers and backups already leave it out.";
-    let short = short.chain((about.is_erasing == Some(true)).then(|| erasing.to_owned()));
+    let erasing = (about.is_erasing == Some(true)).then(|| format!("Node {node} ({node_name}) {erasing}"));
     // Skip the responding node's own port error, which is already reported with its public certificates.
-    let port = about.port_error.filter(|_| node != cluster.me());
+    let port = about.port_error.take().filter(|_| node != cluster.me());
     let short =
         short.chain(port.map(|error| format!("cannot open its public port {error}. {}", Cause::Listener.in_words().1)));
     let short = short.map(|warning| format!("Node {node} ({node_name}) {warning}"));
-    let workers = about.failing_workers.into_iter().flatten().filter_map(notice);
-    let private_keys = about.private_keys.into_iter().flatten();
+    let workers = about.failing_workers.take().into_iter().flatten().filter_map(notice);
+    let private_keys = about.private_keys.take().into_iter().flatten();
     Some(OfNodes {
         notices: short.chain(workers).collect(),
         certificates,
-        acme: Vec::from_iter(about.acme.map(|settings| (Arc::clone(&node_name), settings))),
+        acme: Vec::from_iter(about.acme.take().map(|settings| (Arc::clone(&node_name), settings))),
         private_keys: private_keys.map(|path| format!("{node_name}:{path}")).collect(),
+        erasing: Vec::from_iter(erasing),
+        reports: vec![Asked {
+            id: node.get(),
+            name: node_name.to_string(),
+            about: Some(about),
+            disk_free_bytes: facts.disk_free_bytes,
+        }],
     })
 }

@@ -15,7 +15,8 @@ pub(super) fn all(ledger: &Ledger, space: Space) -> Vec<String> {
     quota.chain(largest(ledger, space)).chain(displaced(ledger)).collect()
 }
 
-fn quota(Space { size, stored, .. }: Space) -> Option<String> {
+/// Warns if the room for the sessions of all licenses runs out.
+pub(super) fn quota(Space { size, stored, .. }: Space) -> Option<String> {
     (stored > size / 4 * 3).then(|| {
         format!(
             "This node stores as much as {} sessions and has room for {}. The licenses with the most for their seats are \

@@ -35,6 +35,7 @@ pub(super) async fn text(api: &Api, backups: Option<Report>, health: Health) -> 
         status: cluster.status(),
         holds: cluster.holds(),
         audit: cluster.ledger(Ledger::audit_size),
+        webhooks_disabled: cluster.ledger(usher_notices::webhooks::warnings).len(),
         sessions_stored: cluster
             .ledger(Ledger::stored_bytes)
             .div_ceil(usher_node::limits::quota::SESSION_BYTES),
@@ -63,6 +64,7 @@ struct Facts {
     holds: Vec<HoldCounts>,
     seats: Seats,
     audit: u64,
+    webhooks_disabled: usize,
     sessions_stored: u64,
 }
 
@@ -73,6 +75,8 @@ impl Collector for Facts {
         self.encode_storage(&mut encoder)?;
         self.encode_holds(&mut encoder)?;
         self.encode_backups(&mut encoder)?;
+        let help = "Webhook endpoints that were disabled because they failed";
+        gauge(&mut encoder, "webhooks_disabled", help, count(self.webhooks_disabled))?;
         self.seats.encode(&mut encoder)
     }
 }

@@ -1,4 +1,4 @@
-//! The last good backup in `usher status`. Backups change the exit code only for a single server.
+//! The last good backup in `usher status`.
 
 use std::fmt::Write as _;
 

@@ -29,9 +29,9 @@ pub(super) use certificate::public_certificates;
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Exit codes:
-  0   healthy: all requests are answered, and one more node may fail; for a single server, its backups are current
-  2   degraded: the cluster stops if one more node fails, a single server has no current backup, a node is sealed,
-      a certificate of a node is missing or not valid, or the date is in doubt
+  0   healthy: all nodes answer, one may fail, and nothing needs a person; a single server has a current backup
+  2   degraded: a node is down, no node may fail, or a warning needs a person before something is lost, as with
+      missing or failing backups or a grant that ends soon. A new cluster has a day to turn on backups
   3   no quorum: no seat is granted until a majority of the nodes is back
   1   no node answered, or another failure
   64  usage error
@@ -57,6 +57,10 @@ enum State {
     Sealed,
     /// A public name has no valid certificate, so browsers refuse it.
     Untrusted,
+    /// A node does not answer, although the leader still counts on it or does not need it.
+    Silent,
+    /// The nodes work, but a person must act on a warning.
+    NeedsAttention,
     NoQuorum,
 }
 
@@ -68,25 +72,27 @@ impl State {
             _ if !answers || cluster.leader().is_none() => Self::NoQuorum,
             _ if cluster.impairment().is_some() => Self::Impaired,
             _ if certificate::lacks_public(cluster) => Self::Untrusted,
-            Some(tolerance @ 1..) => Self::Healthy { tolerance },
-            _ if cluster.single_server().backups_current() == Some(true) => Self::Healthy { tolerance: 0 },
-            _ => Self::Degraded,
+            None | Some(0) if cluster.single_server().backups_current() != Some(true) => Self::Degraded,
+            _ if cluster.needs_attention() == Some(true) => Self::NeedsAttention,
+            tolerance => Self::Healthy {
+                tolerance: tolerance.unwrap_or(0),
+            },
         }
     }
 
     const fn word(self) -> &'static str {
         match self {
             Self::Healthy { .. } => "healthy",
-            Self::Degraded | Self::Impaired | Self::Sealed | Self::Untrusted => "degraded",
             Self::NoQuorum => "no_quorum",
+            _ => "degraded",
         }
     }
 
     const fn exit_code(self) -> u8 {
         match self {
             Self::Healthy { .. } => 0,
-            Self::Degraded | Self::Impaired | Self::Sealed | Self::Untrusted => 2,
             Self::NoQuorum => 3,
+            _ => 2,
         }
     }
 
@@ -114,6 +120,10 @@ impl State {
                 Cell::new(format!("degraded: {}", cluster.impairment().unwrap_or_default())).styled(Style::Bad)
             }
             Self::Untrusted => Cell::new("degraded: a public name has no valid certificate").styled(Style::Bad),
+            Self::Silent => Cell::new("degraded: a node does not answer").styled(Style::Warning),
+            Self::NeedsAttention => {
+                Cell::new("degraded: all nodes work, but a warning needs attention").styled(Style::Warning)
+            }
             Self::Sealed => Cell::new("degraded: sealed nodes answer no calls").styled(Style::Warning),
             Self::Degraded => Cell::new("degraded: no further node may fail").styled(Style::Warning),
             Self::NoQuorum => {
@@ -147,13 +157,17 @@ pub(super) async fn print(client: &Client, output: Output) -> Answered {
         async { upgrade.await.unwrap_or_default() }
     );
     let state = match State::of(&cluster, answers) {
-        State::Healthy { .. } if sealed.is_any_sealed => State::Sealed,
+        State::Healthy { .. } | State::NeedsAttention if sealed.is_any_sealed => State::Sealed,
+        State::Healthy { .. } | State::NeedsAttention if sealed.is_any_silent => State::Silent,
+        State::Healthy { .. } if !sealed.warnings.is_empty() => State::NeedsAttention,
         state => state,
     };
     if let Some(notices) = cluster.json_mut().get_mut("notices").and_then(Value::as_array_mut) {
         notices.extend(sealed.warnings.into_iter().map(Value::from));
     }
-    let unfinished = if upgrade.finished() == Some(false) {
+    let unfinished = if upgrade.waits_for_backup() == Some(true) {
+        "\nAn upgrade is not finished; see `usher cluster upgrade status`. It waits for a current backup.\n"
+    } else if upgrade.finished() == Some(false) {
         "\nAn upgrade is not finished; see `usher cluster upgrade status`.\n"
     } else {
         ""
@@ -298,6 +312,10 @@ mod tests {
         let code = |cluster: Value, answers| State::of(&cluster.into(), answers).exit_code();
         assert_eq!(code(json!({"leader": 1, "tolerance": 1}), true), 0);
         assert_eq!(code(json!({"leader": 1, "tolerance": 0}), true), 2);
+        assert_eq!(
+            code(json!({"leader": 1, "tolerance": 1, "needs_attention": true}), true),
+            2
+        );
         assert_eq!(code(json!({"leader": null, "tolerance": null}), true), 3);
         assert_eq!(
             code(json!({"leader": 1, "tolerance": 1}), false),

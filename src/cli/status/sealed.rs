@@ -1,4 +1,4 @@
-//! The sealed nodes of a cluster.
+//! Asks each node whether it runs, and whether it is sealed.
 
 use std::time::Duration;
 
@@ -11,6 +11,8 @@ use crate::client::api::{self, ClusterView, NodeView};
 /// What the nodes report about their sealing.
 #[derive(Default)]
 pub(super) struct Sealing {
+    /// Whether a node did not answer. The leader notices that only after some seconds.
+    pub(super) is_any_silent: bool,
     pub(super) is_any_sealed: bool,
     /// A sentence for each node that is sealed, or whose keys are not stored as configured.
     pub(super) warnings: Vec<String>,
@@ -27,6 +29,7 @@ pub(super) async fn look(client: &Client, cluster: &ClusterView, within: Duratio
     let mut sealing = Sealing::default();
     for (node, facts) in nodes.iter().zip(join_all(nodes.iter().map(ask)).await) {
         let node = format!("Node {} ({})", text(node.id()), node.name());
+        sealing.is_any_silent |= facts.answers() != Some(true);
         if let Some(why) = facts.sealed() {
             sealing.is_any_sealed = true;
             sealing.warnings.push(format!("{node} is sealed: {why}"));

@@ -114,6 +114,8 @@ def test_a_410_answer_disables_the_webhook_and_missed_events_can_be_replayed(nod
     receiver.answer = lambda _: 410
     ping(node, path)
     assert node.must("GET", path)["disabled"] == "gone"
+    warning = f"The webhook endpoint {path.rsplit('/', 1)[1]} is disabled"
+    assert warning in str(node.must("GET", "/cluster")["notices"])
     node.must("POST", "/customers", {"name": "Missed"})
     missed = listed(node, "/webhook-deliveries?state=failed", event="customer.created", attempts=[])
     replay = {"since": missed["created_at"]}
@@ -121,6 +123,7 @@ def test_a_410_answer_disables_the_webhook_and_missed_events_can_be_replayed(nod
 
     receiver.answer, receiver.headers = lambda _: 429, {"retry-after": "7200"}
     node.must("PATCH", path, {"enabled": True})
+    assert warning not in str(node.must("GET", "/cluster")["notices"])
     assert node.must("POST", f"{path}/replay", replay) == {"queued": 1}
     until(lambda: node.must("GET", path)["failing_since"])
     assert listed(node, "/webhook-deliveries?state=pending")["next_attempt_at"] > later(hours=1)

@@ -25,6 +25,7 @@ const cluster = (facts: Partial<Cluster>) =>
 test('a complete cluster is healthy, whichever node answers', () => {
   expect(clusterHealth(cluster({})).sentence).toBe('Healthy. One node may fail.');
   expect(clusterHealth(cluster({ node: 2 })).tone).toBe('good');
+  expect(clusterHealth(cluster({ needs_attention: true })).tone).toBe('warn');
 });
 
 test('the health text names a node that is down and the effect on seats', () => {

@@ -34,7 +34,8 @@ export const isCertified = (until: string): boolean => Date.parse(until) > 0;
 const isCertificateExpired = ({ certified_until, at, system_time }: Cluster) =>
   Date.parse(certified_until) <= Math.max(Date.parse(at), Date.parse(system_time ?? at));
 
-const hasNotices = ({ notices, clock_notice }: Cluster) => Boolean(notices.length || clock_notice);
+const hasNotices = ({ notices, clock_notice, needs_attention }: Cluster) =>
+  Boolean(notices.length || clock_notice || needs_attention);
 
 interface Health {
   tone: Tone;

@@ -54,7 +54,7 @@ impl Subject {
             Self::Certificate => "the cluster's certificate",
             Self::PublicCertificates => "the public certificate",
             Self::Backups => "backups",
-            Self::Resources => "a node's resources or settings",
+            Self::Resources => "resources or settings",
             Self::Room => "the room for sessions",
             Self::Clocks => "the clocks",
             Self::Sites => "sites",

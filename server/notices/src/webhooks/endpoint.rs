@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use hmac::{Hmac, KeyInit, Mac};
+use ledger::Ledger;
 use ledger::document::Collection;
 use ledger::id::ClusterId;
 use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
-use usher_node::documents::Document;
+use usher_node::documents::{self, Document, Stored};
 use usher_node::encrypted::Encrypted;
 use usher_node::keyed_hash::LookupKey;
 use utoipa::ToSchema;
@@ -121,6 +122,22 @@ impl Endpoint {
             self.disabled.get_or_insert(DisabledReason::Failing);
         }
     }
+}
+
+/// Returns a warning for each endpoint that usher has disabled. It lacks the URL, which may contain a secret.
+pub fn warnings(ledger: &Ledger) -> Vec<String> {
+    let warning = |Stored { id, value, .. }: Stored<Endpoint>| {
+        let cause = match value.disabled? {
+            DisabledReason::Gone => "it answered with status 410",
+            DisabledReason::Failing => "it failed for three days",
+            DisabledReason::Manual | DisabledReason::Copy => return None,
+        };
+        Some(format!(
+            "The webhook endpoint {id} is disabled, because {cause}. Its events are lost after 14 days. Repair the \
+             receiver, then run `usher webhook enable {id}` and `usher webhook replay`. If it is not needed, remove it."
+        ))
+    };
+    documents::all(ledger).filter_map(warning).collect()
 }
 
 #[cfg(test)]

@@ -15,4 +15,5 @@ mod plan_change;
 pub mod sender;
 
 pub use delivery::queue;
+pub use endpoint::warnings;
 pub use event::{Event, EventType};

@@ -39,7 +39,12 @@ const plain = (text: string) => text.toLowerCase().replace(/\.$/, '');
 export function ofCluster(cluster: Cluster | undefined, others: Problem[]): Problem[] {
   if (!cluster) return [];
   const action = { action: 'Show nodes', link: { to: '/cluster' } } as const;
-  const { tone, sentence, more } = clusterHealth({ ...cluster, notices: [], clock_notice: null });
+  const { tone, sentence, more } = clusterHealth({
+    ...cluster,
+    notices: [],
+    clock_notice: null,
+    needs_attention: false,
+  });
   const isNew = (notice: string) =>
     !others.some(({ title, detail }) => notice.startsWith(title) || (detail && plain(notice).includes(plain(detail))));
   const notices = [cluster.clock_notice ?? [], cluster.notices].flat().filter(isNew);
