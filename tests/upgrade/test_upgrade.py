@@ -8,6 +8,7 @@ agree on the audit. No application may lose its seat or see an error.
 from __future__ import annotations
 
 import itertools
+import json
 import re
 import shutil
 import time
@@ -128,8 +129,14 @@ class Upgrade:
         cluster.let_lead(cluster.nodes[1])
         held = cluster.must("GET", "/cluster/upgrade")
         expect(held["held_by"] == [node.name] and held["finishes_at"] is None, f"the upgrade is held back: {held}")
-        target, restarted = held["target_version"], time.monotonic()
-        node.restart("upgrade.wait_seconds=2", usher=usher)
+        target, key_file = held["target_version"], node.data.parent / "recovery.key"
+        key = json.loads(try_command(usher, "backup", "key", "--out", key_file, "-o", "json").stdout)["recovery_key"]
+        backups = f"backup.recovery_key={key}", f"backup.destination={node.data.parent / 'backups'}"
+        restarted = time.monotonic()
+        node.restart("upgrade.wait_seconds=2", *backups, usher=usher)
+        held = until(lambda: None if (seen := cluster.must("GET", "/cluster/upgrade"))["held_by"] else seen)
+        expect(held["waits_for_backup"] and held["finishes_at"] is None, f"the upgrade waits for a backup: {held}")
+        node.client(cluster.token).must("POST", "/cluster/backups", {})
         until(lambda: cluster.must("GET", "/cluster/upgrade")["finished"], "the upgrade finishes")
         expect(time.monotonic() - restarted >= 2, "the leader waits for the node that started last")
         until(lambda: cluster.seen_by(node).get("cluster_version") == target, f"{node.name} follows")

@@ -18,6 +18,7 @@ use usher_api::http::time::Timestamp;
 use utoipa::ToSchema;
 
 use super::about::{Asked, ask_all};
+use super::backups;
 
 /// The progress of an upgrade.
 #[derive(Debug, Serialize, ToSchema)]
@@ -33,8 +34,10 @@ pub(crate) struct UpgradeView {
     /// What to do before the upgrade can be finished, one sentence for each node.
     waiting_for: Vec<String>,
     /// When the upgrade will be finished automatically, unless a node restarts before then. `null` if the upgrade is
-    /// finished, is waiting for a node, or is held back by `upgrade.finish`.
+    /// finished, is waiting for a node or a backup, or is held back by `upgrade.finish`.
     finishes_at: Option<Timestamp>,
+    /// Whether the upgrade is not finished automatically because there is no current backup.
+    waits_for_backup: bool,
     /// The names of the nodes whose setting `upgrade.finish` is `manual`, while the upgrade is not finished.
     held_by: Vec<String>,
     /// Every node that was not removed.
@@ -118,10 +121,12 @@ pub(crate) async fn view(cluster: &Cluster) -> UpgradeView {
             wait => longest_wait = longest_wait.max(wait.flatten()),
         }
     }
+    // After the upgrade is finished, only a backup leads back to the previous release.
+    let waits_for_backup = !finished && !backups::are_current_on_any(&asked, cluster.ledger(Ledger::at));
     let nodes: Vec<_> = asked.into_iter().map(NodeUpgrade::of).collect();
     let waiting_for = nodes.iter().filter(|_| !finished);
     let waiting_for: Vec<_> = waiting_for.filter_map(|node| node.remedy(target)).collect();
-    let finishes_in = longest_wait.filter(|_| waiting_for.is_empty() && held_by.is_empty());
+    let finishes_in = longest_wait.filter(|_| waiting_for.is_empty() && held_by.is_empty() && !waits_for_backup);
     UpgradeView {
         cluster_version,
         target_version: target,
@@ -129,6 +134,7 @@ pub(crate) async fn view(cluster: &Cluster) -> UpgradeView {
         finished,
         waiting_for,
         finishes_at: finishes_in.map(|wait| Timestamp(cluster.ledger(Ledger::at).after(wait))),
+        waits_for_backup,
         held_by,
         nodes,
         finishes_in,
@@ -171,6 +177,7 @@ pub(crate) async fn finish_upgrade(
             cluster_version: reached,
             finished: true,
             finishes_at: None,
+            waits_for_backup: false,
             held_by: Vec::new(),
             ..before
         })),

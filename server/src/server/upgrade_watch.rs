@@ -1,4 +1,4 @@
-//! Finishes an upgrade when every node has run the new release for long enough.
+//! Finishes an upgrade when every node has run the new release for long enough, and a current backup exists.
 
 use std::time::Duration;
 

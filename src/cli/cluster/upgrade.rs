@@ -19,7 +19,8 @@ Example:
     ///
     /// Run this after every node runs the new release. Until then, you can return any node to the previous release.
     /// Afterwards, the previous release refuses the nodes' data. The command changes nothing while a node does not respond
-    /// or runs an earlier release. Without it, the upgrade is finished when all nodes have run the new release for a day.
+    /// or runs an earlier release. Without it, the upgrade is finished when all nodes have run the new release for a day
+    /// and a current backup exists.
     #[command(after_help = "\
 Example:
   usher cluster upgrade finish")]
@@ -71,6 +72,9 @@ fn automatic_finish(upgrade: &UpgradeView) -> String {
             "It is finished automatically at {}. To prevent this, set upgrade.finish to manual on any node.\n",
             minute(upgrade.finishes_at()).as_text()
         );
+    }
+    if upgrade.held_by().is_empty() {
+        return "It is not finished automatically until there is a current backup; see `usher status`.\n".to_owned();
     }
     format!(
         "It is not finished automatically, because upgrade.finish is manual on {}.\n",

@@ -14,7 +14,7 @@ export function Upgrade({ mayChange }: { mayChange: boolean }) {
   const { data } = useQuery(queries.upgrade);
   const { dialog, open, close } = useDialog<'finish'>();
   if (!data || data.finished) return null;
-  const { waiting_for, finishes_at, held_by } = data;
+  const { waiting_for, finishes_at, waits_for_backup, held_by } = data;
   return (
     <Panel title="Upgrade in progress">
       <Stack gap="sm">
@@ -22,6 +22,7 @@ export function Upgrade({ mayChange }: { mayChange: boolean }) {
           Until the upgrade is finished, you can return any node to usher 0.5.0, and some new features are not
           available.
           {finishes_at && ` It is finished automatically on ${dateTimeText(finishes_at)}.`}
+          {waits_for_backup && ' It is not finished automatically while there is no current backup.'}
           {held_by.length > 0 &&
             ` It is not finished automatically: upgrade.finish is manual on ${held_by.join(', ')}.`}
         </Text>
