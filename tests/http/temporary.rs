@@ -59,9 +59,12 @@ async fn extra_seats_expire_automatically_and_appear_in_the_history() {
 }
 
 #[tokio::test]
-async fn seat_total_for_invoices_excludes_the_gap_between_expiry_and_renewal() {
+async fn seat_total_for_invoices_excludes_overage_and_the_gap_between_expiry_and_renewal() {
     let (server, clock) = with_clock().await;
-    let path = format!("/licenses/{}", server.sell(json!({"seats": 5})).await.license);
+    let path = format!(
+        "/licenses/{}",
+        server.sell(json!({"seats": 5, "overage_max": 2})).await.license
+    );
     let extend = async |end: Value| {
         let answer = server.post(&format!("{path}/extend"), json!({"expires_at": end})).await;
         answer.expect(200);
@@ -80,6 +83,8 @@ async fn seat_total_for_invoices_excludes_the_gap_between_expiry_and_renewal() {
     assert_eq!(seats(format!("from={from}&to={to}")).await, 0);
     assert_eq!(seats(format!("from={from}")).await, 5);
     assert_eq!(seats(format!("to={to}")).await, 5);
+    let peaks = server.get(&format!("{path}/analytics/peaks")).await.expect(200);
+    assert_eq!(peaks["items"][1]["capacity"], 7);
 }
 
 #[tokio::test]

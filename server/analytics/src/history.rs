@@ -193,7 +193,7 @@ pub struct Limits {
 
 impl Limits {
     /// Applies a change and returns the new limit, if it is known.
-    pub fn take(&mut self, license: LicenseId, command: &Command) -> Option<u32> {
+    pub fn take(&mut self, license: LicenseId, command: &Command) -> Option<SeatLimit> {
         match command {
             Command::CreatePlan(create) => {
                 self.plans.insert(create.id, create.terms.clone());
@@ -220,8 +220,8 @@ impl Limits {
         self.seats = update.seats.unwrap_or(self.seats);
     }
 
-    fn limit(&self) -> Option<u32> {
+    fn limit(&self) -> Option<SeatLimit> {
         let plan = self.plans.get(&self.plan?)?;
-        Some(SeatLimit::new(plan, self.seats, self.extra_seats).total())
+        Some(SeatLimit::new(plan, self.seats, self.extra_seats))
     }
 }

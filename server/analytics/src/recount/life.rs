@@ -231,7 +231,7 @@ impl Life {
         let changes = [Topic::License(LICENSE), Topic::Plan(PlanId::from_bytes([2; 16]))];
         for leaf in self.about(&[&changes[..], &[Topic::Seats(LICENSE), Topic::RefusalsOf(LICENSE)]].concat()) {
             if let AuditEvent::Changed { command } = &leaf.event {
-                let now = limits.take(LICENSE, command);
+                let now = limits.take(LICENSE, command).map(ledger::catalogue::SeatLimit::total);
                 match now {
                     Some(now) if leaf.at < period.from => limit = now,
                     Some(now) if leaf.at < period.to => events.push(Event {

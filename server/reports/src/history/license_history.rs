@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ledger::Ledger;
 use ledger::audit::{AuditEvent, LeafV1, Topic};
-use ledger::catalogue::LicenseStatus;
+use ledger::catalogue::{LicenseStatus, SeatLimit};
 use ledger::id::{LicenseId, PlanId};
 use ledger::outcome::Kind;
 use ledger::time::{At, Hour, Span};
@@ -45,7 +45,7 @@ struct LedgerFacts {
     at: At,
     audit_size: u64,
     created_at: At,
-    limit: u32,
+    limit: SeatLimit,
     validity: Validity,
     live: Vec<Held>,
 }
@@ -157,7 +157,7 @@ fn ledger_facts(api: &Api, license: LicenseId, asked: (Option<At>, Option<At>)) 
             at: ledger.at(),
             audit_size: ledger.audit_size(),
             created_at: row.created_at,
-            limit: ledger.seats(license)?.limit,
+            limit: ledger.seat_limit(row)?,
             validity: Validity::new(license, row.starts_at, row.expires_at, is_revoked),
             live: live(ledger, license),
         })
@@ -210,22 +210,23 @@ async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At
     } = PeriodRecords::read(file, license, period, (facts.audit_size, &facts.live), bounds).await?;
     add_starts(api, &mut opening).await;
     let (plans, validity) = plans_and_validity(file, facts).await?;
-    let (limit, limits) = limits(file, plans, period, facts).await?;
+    let (first, changes) = limits(file, plans, period, facts).await?;
     let mut history = History {
         period,
-        limit,
+        limit: first.seats(),
         opening: Vec::new(),
-        events: limits.iter().map(|(_, event)| *event).collect(),
+        events: changes.iter().map(|it| it.event(SeatLimit::seats)).collect(),
         complete,
         erased_at,
         kept_from: Some(kept_from).filter(|from| *from > At::default()),
         seats_while_valid: None,
     };
-    // The seats depend only on the limits, so they are calculated before the many other events are added.
+    // The seats for an invoice are calculated before the overage and the many other events are added.
     let valid = validity.periods(period.from).filter(|_| complete);
     history.seats_while_valid = valid.map(|valid| seats_while(&valid, &peaks(&history)));
     events.retain(|(_, event)| event.at < period.to);
-    events.extend(limits);
+    history.limit = first.total();
+    events.extend(changes.iter().map(|it| (it.index, it.event(SeatLimit::total))));
     events.sort_unstable_by_key(|(index, _)| *index);
     (history.opening, history.events) = (opening, events.into_iter().map(|(_, event)| event).collect());
     // The cache's limit counts events, so unused capacity must be released.
@@ -269,11 +270,22 @@ async fn seat_limits(api: &Api, license: LicenseId, period: Period) -> Result<Se
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
     let (plans, _) = plans_and_validity(file, &facts).await?;
     let (first, changes) = limits(file, plans, period, &facts).await?;
-    Ok(SeatLimits::new(
-        period.from,
-        first,
-        changes.iter().map(|(_, event)| event),
-    ))
+    let events: Vec<_> = changes.iter().map(|it| it.event(SeatLimit::total)).collect();
+    Ok(SeatLimits::new(period.from, first.total(), events.iter()))
+}
+
+/// A new seat limit, with the index and the time of its audit record.
+struct LimitChange {
+    index: u64,
+    at: At,
+    limit: SeatLimit,
+}
+
+impl LimitChange {
+    fn event(&self, count: fn(SeatLimit) -> u32) -> Event {
+        let (at, what) = (self.at, What::Limit(count(self.limit)));
+        Event { at, what }
+    }
 }
 
 /// The seat limit at the start of a period, and its changes during the period.
@@ -282,11 +294,11 @@ async fn limits(
     plans: BTreeSet<PlanId>,
     period: Period,
     facts: &LedgerFacts,
-) -> Result<(u32, Vec<(u64, Event)>), ApiError> {
+) -> Result<(SeatLimit, Vec<LimitChange>), ApiError> {
     let license = facts.key.license;
     let mut topics = BTreeSet::from([Topic::License(license)]);
     topics.extend(plans.into_iter().map(Topic::Plan));
-    let (mut limits, mut before, mut events) = (Limits::default(), None, Vec::new());
+    let (mut limits, mut before, mut changes) = (Limits::default(), None, Vec::new());
     let follow = |index, leaf: &LeafV1| {
         let AuditEvent::Changed { command } = &leaf.event else {
             return;
@@ -297,18 +309,15 @@ async fn limits(
         if leaf.at < period.from {
             before = Some(limit);
         } else if leaf.at < period.to {
-            let (at, what) = (leaf.at, What::Limit(limit));
-            events.push((index, Event { at, what }));
+            let at = leaf.at;
+            changes.push(LimitChange { index, at, limit });
         }
     };
     scan_changes(file, Vec::from_iter(topics), facts.audit_size, follow).await?;
     // The first change in the period may be the creation of the license. If the history starts later, the current limit
     // is the best estimate.
-    let first = events.first().and_then(|(_, event)| match event.what {
-        What::Limit(limit) => Some(limit),
-        _ => None,
-    });
-    Ok((before.or(first).unwrap_or(facts.limit), events))
+    let first = changes.first().map(|change| change.limit);
+    Ok((before.or(first).unwrap_or(facts.limit), changes))
 }
 
 /// Returns the holders of a license's seats at the time of a record, each with its session's end if it has ended.

@@ -15,8 +15,9 @@ use crate::statistics::report::Table;
 pub(crate) struct Peaks {
     #[serde(flatten)]
     about: AboutFigure,
-    /// The seats for an invoice: the highest capacity of the hours in which the license had started and was neither
-    /// expired nor revoked. Other licenses at its site do not count. `null` if the history does not cover the period.
+    /// The seats for an invoice: the most seats and extra seats of the hours in which the license had started and was
+    /// neither expired nor revoked. Overage and other licenses at its site do not count. `null` if the history does not
+    /// cover the period.
     #[schema(required)]
     seats_while_valid: Option<u32>,
     /// The hours of the period.
