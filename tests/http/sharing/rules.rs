@@ -61,6 +61,19 @@ async fn omitting_a_request_attribute_does_not_evade_a_deny_rule_and_the_rule_te
 }
 
 #[tokio::test]
+async fn first_rules_combine_and_later_ones_keep_the_setting() {
+    let pool = Pool::of_cores().await;
+    let rules = json!({"rules": [{"effect": "deny", "match": {"hosts": ["n1"]}}]});
+    pool.put_rules(rules.clone()).await.expect(200);
+    let (path, request) = (pool.path("rules/test"), json!({"host": "n1.corp.example"}));
+    let is_allowed = async || pool.server.post(&path, request.clone()).await.expect(200)["allowed"] == true;
+    assert!(!is_allowed().await);
+    pool.put_rules(json!({"rules": [], "combine": false})).await.expect(200);
+    pool.put_rules(rules).await.expect(200);
+    assert!(is_allowed().await);
+}
+
+#[tokio::test]
 async fn forged_forwarding_header_does_not_evade_a_deny_rule() {
     for (header, status_of_another) in [(None, 403), (Some(ForwardedHeader::XForwardedFor), 200)] {
         let networks = "127.0.0.1".parse().unwrap();

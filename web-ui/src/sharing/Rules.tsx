@@ -152,7 +152,7 @@ function Lists({ license, rules, mayEdit }: { license: License; rules: Saved; ma
         ))}
         {save.error && <ErrorMessage error={save.error} />}
         <Text size="xs" c="dimmed">
-          {rules.combine || rules.version === 0
+          {rules.combine
             ? 'Every matching maximum and reservation applies. Of other rules, the first match decides.'
             : 'For each unit and kind of effect, the first matching rule decides.'}{' '}
           In the queue, smaller requests{' '}

@@ -58,7 +58,7 @@ export function SettingsForm({ license, rules, onClose }: Props) {
   const form = useForm({
     initialValues: {
       minutes: (base.patience_seconds / MINUTE) as number | '',
-      combine: base.combine ?? base.version === 0,
+      combine: base.combine ?? false,
       show_names: base.show_names ?? false,
     },
     validate: { minutes: (minutes) => (minutes === '' ? 'Enter the minutes.' : null) },

@@ -14,8 +14,7 @@ export function useSaveRules(license: string, base: Rules, onDone?: () => void) 
       const { version, warnings: _, ...rest } = base;
       return api.PUT('/api/v1/licenses/{id}/rules', {
         params: { path: { id: license }, header },
-        // New rule sets use `combine`.
-        body: { ...rest, combine: version === 0 || rest.combine, ...change, if_version: version },
+        body: { ...rest, ...change, if_version: version },
       });
     },
     successMessage: () => 'The rules were saved. They apply to new requests.',

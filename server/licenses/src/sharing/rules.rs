@@ -56,7 +56,7 @@ pub(super) struct NewRules {
     #[schema(maximum = 604_800)]
     patience_seconds: Option<u64>,
     /// If `true`, every matching maximum applies, a request can use every matching reservation, and a host name without
-    /// a dot matches in any domain. If omitted, the setting is unchanged; initially it is `false`.
+    /// a dot matches in any domain. If omitted, the setting is unchanged; initially it is `true`.
     #[serde(default, deserialize_with = "given")]
     #[schema(nullable = false)]
     pub(super) combine: Option<bool>,
@@ -113,10 +113,12 @@ pub(super) fn stored(api: &Api, license: LicenseId) -> (Arc<Rules>, u32) {
     api.cluster().ledger(read).unwrap_or_default()
 }
 
-/// Returns the settings `combine` and `show_names`.
+/// Returns the settings `combine` and `show_names`. A license's first rules combine.
 pub(super) fn switches(api: &Api, license: LicenseId) -> (bool, bool) {
-    api.cluster()
-        .ledger(|ledger| (ledger.combines_rules(license), ledger.shows_names(license)))
+    api.cluster().ledger(|ledger| {
+        let combine = ledger.rules(license).is_none() || ledger.combines_rules(license);
+        (combine, ledger.shows_names(license))
+    })
 }
 
 fn shown(api: &Api, license: LicenseId) -> Resource<LicenseRules> {

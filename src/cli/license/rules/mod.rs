@@ -32,7 +32,7 @@ Examples:
   usher license rules test lic_… --use cores=32 --system-user ann
   usher license rules list lic_…
 
-For each unit and kind of effect, the first matching rule decides, unless the rules combine. Changes apply to new requests.")]
+Every matching maximum and reservation applies. Of other rules, the first match decides. Changes apply to new requests.")]
 pub(super) struct Rules {
     #[command(subcommand)]
     verb: Verb,
