@@ -31,11 +31,10 @@ fn compare(plan: &Plan, change: &Value, licenses: Option<u64>) -> Consequence {
             .as_array()
             .is_some_and(|names| names.contains(&name.into()))
     };
-    let is_set = |name: &str| {
-        change["set_entitlements"].get(name).is_some()
-            || (name == DAYS_ENTITLEMENT && change["borrow_days"].is_number())
+    let stays = |name: &str| match name {
+        DAYS_ENTITLEMENT => change["borrow_days"].is_number() || !removed(name),
+        _ => change["set_entitlements"].get(name).is_some() || !(removed(name) || replaced("entitlements", name)),
     };
-    let stays = |name: &str| is_set(name) || !(removed(name) || replaced("entitlements", name));
     consequence.dropped_entitlements(&format!("{theirs} lose these entitlements"), plan.entitlements(), stays);
     let changed = |name: &str| {
         let days = (name == DAYS_ENTITLEMENT).then_some(&change["borrow_days"]);

@@ -477,6 +477,12 @@ async fn reserved_entitlement_name_without_an_effect_is_refused() {
     }
     let right = json!({"entitlements": {"usher.borrow_days": 14, "usher_mode": true}});
     server.patch(&path, right).await.expect(200);
+    for (change, days) in [
+        (json!({"entitlements": {"gpu": true}}), 14),
+        (json!({"entitlements": {}, "borrow_days": 0}), 0),
+    ] {
+        assert_eq!(server.patch(&path, change).await.expect(200)["borrow_days"], days);
+    }
 
     // Release 0.2.0 accepted any entitlement name and applications may rely on it, so stored names must stay allowed.
     let id = path.strip_prefix("/plans/").unwrap().parse().unwrap();

@@ -22,7 +22,7 @@ import { ActivationSettings, ForeverWarning, OfflineFor } from './plan/Activatio
 import { KindChoice } from './plan/KindChoice';
 import { SessionSettings } from './plan/SessionSettings';
 import { toUnitValues, UNIT_CHECKS } from './plan/unitValues';
-import { changeOf, hasActivations, PRESETS, toTerms, toValues, type Values } from './plan/values';
+import { changeOf, endingBorrowing, hasActivations, PRESETS, toTerms, toValues, type Values } from './plan/values';
 import { SeatsInput } from './SeatsInput';
 import { SuggestedInput } from './SuggestedInput';
 import { useConflict } from './useConflict';
@@ -110,7 +110,9 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
         error={save.error}
         note={isLarge ? <LargeEntitlements /> : note}
         onSubmit={() =>
-          isEmpty ? props.onClose() : save.mutate({ ...review, ...(isLarge && { confirm_large_entitlements: true }) })
+          isEmpty
+            ? props.onClose()
+            : save.mutate({ ...endingBorrowing(review), ...(isLarge && { confirm_large_entitlements: true }) })
         }
         onClose={props.onClose}
         extra={

@@ -43,6 +43,14 @@ impl Edits<'_> {
     }
 }
 
+/// A plan's new entitlements, with its `stored` days of borrowing unless they name others. The vendor sets those days
+/// apart from the product's features.
+pub(crate) fn keeping_borrow_days(new: &EntitlementsBody, stored: &Entitlements) -> EntitlementsBody {
+    let mut kept = stored.clone();
+    kept.retain(|name, _| &**name == DAYS_ENTITLEMENT);
+    EntitlementsBody(merged(&kept, &new.0).into())
+}
+
 /// Returns `base`, overridden by the values of `own`.
 pub(crate) fn merged(base: &Entitlements, own: &Entitlements) -> Entitlements {
     base.clone().into_iter().chain(own.clone()).collect()

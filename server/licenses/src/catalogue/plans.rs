@@ -31,7 +31,7 @@ use usher_api::{Api, FieldError};
 use utoipa::{IntoParams, ToSchema};
 
 use super::archive::{self, is_archived};
-use super::entitlement_edits::{Edits, check_confirmed, merged, with_borrow_days};
+use super::entitlement_edits::{Edits, check_confirmed, keeping_borrow_days, merged, with_borrow_days};
 use super::entitlements::{EntitlementsBody, check_field};
 use super::plan_conflicts::Given;
 use super::plan_fields::{PlanFields, ShownSettings};
@@ -136,7 +136,8 @@ plan_fields!(plan_request {
         #[serde(default, deserialize_with = "usher_api::http::resource::given")]
         #[schema(nullable = false)]
         archived: Option<bool>,
-        /// The longest loan in days; 0 ends borrowing. It sets the entitlement `usher.borrow_days`.
+        /// The longest loan in days; 0 ends borrowing. It sets the entitlement `usher.borrow_days`, which stays if
+        /// `entitlements` omits it.
         #[schema(maximum = 365)]
         borrow_days: Option<u64>,
         /// Entitlements to add or to change. The others stay.
@@ -329,8 +330,9 @@ fn update_of(
     let after = fields.settings(&request.units(), &before);
     let after = after.map_err(|rejection| given.refusal(rejection))?;
     let settings = checked_changes(api, plan.product, &before, &after)?;
+    let all = (fields.entitlements.as_ref()).map(|new| keeping_borrow_days(new, &plan.terms.entitlements));
     let edits = Edits {
-        all: fields.entitlements.as_ref(),
+        all: all.as_ref(),
         set: request.set_entitlements.as_ref(),
         remove: &request.remove_entitlements,
     };

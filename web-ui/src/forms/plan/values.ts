@@ -106,3 +106,9 @@ export function changeOf(plan: Plan, values: Values): Schemas['PlanChange'] {
     value !== undefined && JSON.stringify(value) !== JSON.stringify(before[field]);
   return Object.fromEntries(Object.entries(toTerms(values)).filter(differs));
 }
+
+/** The server keeps borrowing when new entitlements omit it, so the request must end it. */
+export const endingBorrowing = (change: Schemas['PlanChange']): Schemas['PlanChange'] =>
+  change.entitlements && splitBorrowing(change.entitlements).borrow_days === ''
+    ? { ...change, borrow_days: 0 }
+    : change;
