@@ -26,7 +26,7 @@ fn cli_shows_which_license_is_rate_limited_and_how_many_refusals_exceeded_its_bu
 }
 
 #[test]
-fn deleting_recent_trials_keeps_earlier_trials_and_paid_computers() {
+fn deleting_recent_trials_keeps_the_others_and_a_duration_shortens_no_trial() {
     let dev = Dev::start();
     dev.usher("product create sketch --name Sketch").expect_code(0);
     for (plan, kind, left) in [("trial", "--trial 14d", 1), ("home", "--seat activation --seats 9", 4)] {
@@ -58,6 +58,12 @@ fn deleting_recent_trials_keeps_earlier_trials_and_paid_computers() {
         assert!(computers().iter().any(|it| it["id"] == honest["id"]));
         start("flooding-one");
         assert_eq!(computers().len(), left.max(2), "a deleted trial can begin again");
+        if plan == "trial" {
+            let extend = format!("license extend-trial {id} {} --until", honest["id"].as_str().unwrap());
+            for (until, code) in [("7d", 1), ("30d", 0), ("20d", 1), ("2020-01-01", 0)] {
+                dev.usher(&format!("{extend} {until}")).expect_code(code);
+            }
+        }
     }
 }
 

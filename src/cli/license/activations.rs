@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::Context;
+use anyhow::{Context, anyhow};
 use clap::{Args, Subcommand};
 use jiff::Timestamp;
 use serde_json::json;
@@ -104,7 +104,7 @@ Example:
         /// The activation, as `usher license activations` lists it
         activation: String,
 
-        /// The new end: a date, a time, or a duration from now
+        /// The new end: a date, a time, or a duration from now. A duration never shortens the trial
         #[arg(long, value_name = "TIME", value_parser = parse::license_until)]
         until: parse::LicenseDate,
     },
@@ -166,7 +166,17 @@ impl Verb {
                 let zone = time_zone::get(client).await?;
                 let list = api::list_activations(&which.license).with("search", Some(pasted::name(&activation)));
                 let listed = all_items(client, list).await?;
-                let body = json!({"activation": activation, "ends_at": until.read.in_zone(&zone)});
+                let ends_at = until.read.in_zone(&zone);
+                let mut named = listed.iter().filter(|item| item.id() == pasted::name(&activation));
+                let present = named.find_map(|item| item.trial_ends_at().timestamp());
+                if let Some(present) = present.filter(|present| until.is_from_now && ends_at < *present) {
+                    let advice = "give a longer duration, or a date to shorten it";
+                    return Err(anyhow!(
+                        "the trial already lasts until {present:.0}; nothing was changed\nnext: {advice}"
+                    )
+                    .into());
+                }
+                let body = json!({"activation": activation, "ends_at": ends_at});
                 let after = client.call(api::extend_trial(&which.license, &body)).await?;
                 if let Some(before) = listed.iter().find(|item| item.id() == after.id()) {
                     report_end("the trial", [&before.trial_ends_at(), &after.trial_ends_at()], &zone);
