@@ -109,11 +109,11 @@ struct Certify {
     #[arg(long, value_name = "TIME", value_parser = parse::until, default_value = "1830d")]
     expires: Timestamp,
 
-    /// A product that the cluster may sign for; can be repeated [default: all products]
+    /// A product that the cluster may sign for; can be repeated [default: all, or with --data as installed]
     #[arg(long, value_name = "CODE")]
     product: Vec<ProductCode>,
 
-    /// The longest offline grace that the cluster may grant [default: any]
+    /// The longest offline grace that the cluster may grant [default: any, or with --data as installed]
     #[arg(long, value_name = "TIME", value_parser = parse::seconds)]
     grace_max: Option<u64>,
 
@@ -289,13 +289,12 @@ impl Certify {
                 certificate too, add --sites.",
             );
         }
-        // The permission for sites is carried over only if this root key gave it, because the data directory may come
-        // from another party.
-        let had_sites = previous.is_some_and(|previous| {
-            previous.issuer == root.key().kid()
-                && previous.key == key
-                && certificate_limits::allows_sites(&previous.limits)
-        });
+        // Limits are carried over only if this root key set them, because the data directory may come from another
+        // party.
+        let previous = previous.filter(|it| it.issuer == root.key().kid() && it.key == key);
+        let kept = previous.as_ref().map(|it| &it.limits);
+        let had_sites = kept.is_some_and(certificate_limits::allows_sites);
+        let products = (!self.product.is_empty()).then(|| self.product.iter().cloned().collect());
         let sites = self.sites || (had_sites && !self.no_sites);
         let now = SystemClock.unix_ms() / 1_000;
         let expires = u64::try_from(self.expires.as_second()).unwrap_or(0);
@@ -307,8 +306,8 @@ impl Certify {
             limits: IssuerLimits {
                 expires_at: UnixSeconds::new(expires),
                 path: PathLength::new(sites.into()),
-                products: (!self.product.is_empty()).then(|| self.product.iter().cloned().collect()),
-                grace_max: self.grace_max.map(Seconds::new),
+                products: products.or_else(|| kept?.products.clone()),
+                grace_max: self.grace_max.map(Seconds::new).or_else(|| kept?.grace_max),
             },
         };
         self.write(output, &issue_certificate(root.key(), None, &claims)?, &json!(claims))

@@ -161,13 +161,14 @@ fn certificate_renewal_keeps_the_right_to_issue_grants_and_warns_of_changed_limi
         warnings.is_empty() && limits.contains("grants to sites  yes"),
         "{limits}"
     );
-    let (warnings, limits) = renew("3", "--no-sites --product cad");
+    let (warnings, limits) = renew("3", "--no-sites --product cad --grace-max 30d");
     assert!(
         warnings.contains("\"grants to sites\" changed from yes to no"),
         "{warnings}"
     );
     assert!(limits.contains("products         cad"), "{limits}");
     let (warnings, limits) = renew("4", "");
-    assert!(warnings.contains("\"products\" changed from cad to all"), "{warnings}");
+    assert_eq!(warnings, "");
+    assert!(limits.contains("products         cad"), "{limits}");
     assert!(limits.contains("grants to sites  no"), "{limits}");
 }
