@@ -266,8 +266,10 @@ fn import_asks_a_person_about_an_ambiguous_word_and_before_a_key_stops() {
     let path = directory.path().join("keys.csv");
     std::fs::write(&path, "Email,Key,Status\na@a.example,OLD-KEY-0001,inactive\n").unwrap();
     let import = format!("import {} --plan coditect:pro --update", shown(&path));
-    let script = dev.usher(&import).expect_code(0).err;
+    let script = dev.usher(&import).expect_code(1).err;
     assert!(script.contains(r#"--value "Status:inactive=suspended""#), "{script}");
+    dev.usher("license show OLD-KEY-0001").expect_code(1);
+    let script = dev.usher(&format!("{import} --yes")).expect_code(0).err;
     assert!(script.ends_with("1 key will work: row 2.\n"), "{script}");
     for (typed, code, status) in [
         ("1\n", 0, "active"),

@@ -85,8 +85,9 @@ usual headings of other systems are recognised. OURS in --column is one of:
 {FIELDS}
 
 The whole table is checked first. At a terminal, the command asks about values that can mean two
-things, and before keys stop working. If the import is interrupted, run it again: it creates what
-is missing and shows the same license keys."))]
+things, and before keys stop working. A script must decide such values with --value, or accept
+their first meaning with --yes. If the import is interrupted, run it again: it creates what is
+missing and shows the same license keys."))]
 pub(super) struct Import {
     /// The .xlsx, .ods or CSV file, or - for standard input
     #[arg(value_name = "FILE", value_parser = parse::path())]
@@ -166,7 +167,7 @@ impl Import {
             key_mail::require_server(&client, "--mail-keys").await?;
         }
         let mut body = self.body()?;
-        if can_ask() && !self.consent.yes {
+        if !self.consent.yes && (can_ask() || !self.check) {
             self.ask(&client, &mut body).await?;
         }
         let zone = if self.check {
@@ -197,10 +198,15 @@ impl Import {
         Ok(())
     }
 
-    /// Checks the table, adds a person's answers to `body`, and lets the person agree to the losses.
+    /// Checks the table, adds a person's answers to `body`, and lets the person agree to the losses. Without a person,
+    /// an open question stops the import.
     async fn ask(&self, client: &Client, body: &mut Value) -> Answered {
         body["check"] = true.into();
         let mut report = self.send(client, body).await?;
+        if !can_ask() {
+            body["check"] = false.into();
+            return questions::require_none(&report);
+        }
         let answers = questions::ask(&report)?;
         if !answers.is_empty() {
             body["values"] = [self.value.clone(), answers].concat().into();

@@ -1,10 +1,11 @@
 //! The values of a table that can mean two things, and who gains and loses by its import.
 
+use anyhow::anyhow;
 use serde_json::{Value, json};
 
-use crate::cli::Failure;
 use crate::cli::consequence::{Consequence, choose};
 use crate::cli::output::remark;
+use crate::cli::{Answered, Failure};
 use crate::client::api::{ImportAnswer, ImportQuestion, ImportReport};
 
 /// Asks a person each question of a report, and returns the answers as `values` of a request.
@@ -19,6 +20,16 @@ pub(super) fn ask(report: &ImportReport) -> Result<Vec<Value>, Failure> {
         }
     }
     Ok(values)
+}
+
+/// Fails if a report has an open question, because a guess would decide which keys work.
+pub(super) fn require_none(report: &ImportReport) -> Answered {
+    if report.questions().is_empty() {
+        return Ok(());
+    }
+    write_flags(report);
+    let advice = "add one of these flags for each value, or --yes for the first of each";
+    Err(anyhow!("the table has values that can mean two things; nothing was imported\nnext: {advice}").into())
 }
 
 /// Names the flags that decide each open question.
