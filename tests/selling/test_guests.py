@@ -189,7 +189,7 @@ def test_a_guest_corrects_a_mistyped_address_until_somebody_signs_in(
     assert statuses == [200, 200, 200, 409]
 
 
-def test_in_stripe_test_mode_only_staff_can_buy_and_going_live_revokes_the_test_licenses(
+def test_in_stripe_test_mode_only_staff_can_buy_and_going_live_suspends_the_test_licenses(
     binary: Path, usher: OneNode, stripe: Stripe, relay: Relay
 ) -> None:
     tested = Vendor(usher, stripe)
@@ -208,7 +208,10 @@ def test_in_stripe_test_mode_only_staff_can_buy_and_going_live_revokes_the_test_
     live = Vendor.live(usher, stripe, relay)
     real = buy(live, ANN, plan_id=live.pro, price=live.monthly)
     revoke = [binary, "billing", "revoke-test-licenses", f"--url={usher.url}", f"--token={usher.token}"]
-    assert (command(*revoke)["licenses"], acquire(usher, test["key"])) == ([test["id"]], "granted")
+    assert (command(*revoke)["licenses"], acquire(usher, test["key"])) == ([test["id"]], "LICENSE_SUSPENDED")
+    usher.must("POST", f"/licenses/{test['id']}/reinstate")
+    usher.must("PATCH", "/billing/settings", {"api_key": stripe.key})
+    assert acquire(usher, test["key"]) == "granted"
     command(*revoke, "--yes")
     assert [acquire(usher, key) for key in (test["key"], real.key)] == ["LICENSE_REVOKED", "granted"]
 

@@ -339,7 +339,7 @@ impl Noun {
                     && settings.mode().as_deref() == Some("live")
                     && test_licenses::exist(&client).await
                 {
-                    advice += "Licenses from test mode still work. `usher billing revoke-test-licenses` lists and revokes them.\n";
+                    advice += "Going live suspends test licenses. `usher billing revoke-test-licenses` lists them.\n";
                 }
                 return SETTINGS.show_with(output, &settings, &advice);
             }

@@ -229,7 +229,8 @@ pub(crate) fn within(field: &str, value: u32, min: u32, max: u32) -> Result<u32,
     (min..=max).contains(&value).then_some(value).ok_or_else(problem)
 }
 
-/// Change the billing settings. A new key or policy is then applied to all subscriptions.
+/// Change the billing settings. A new key or policy is then applied to all subscriptions. Changing to a live key
+/// suspends the licenses that were bought in test mode.
 #[utoipa::path(
     patch, path = "/billing/settings", tag = "billing",
     request_body = BillingSettingsChange,
@@ -248,6 +249,10 @@ pub(crate) async fn change_billing_settings(
     let was_live = settings.live;
     request.value.set_credentials(&api, &mut settings)?;
     request.value.set_policies(&mut settings)?;
+    // This comes before the key is stored, so that a repeated call completes it.
+    if settings.live && !was_live {
+        super::test_licenses::suspend(&api, &caller).await?;
+    }
     let mut transaction = Transaction::default();
     transaction
         .put(ONLY, read, &settings)

@@ -1,4 +1,4 @@
-//! The licenses that test cards have bought. They keep working when the vendor connects a live key, until they are revoked.
+//! The licenses that test cards have bought. Connecting a live key suspends them, and an owner can revoke them.
 
 use axum::extract::State;
 use futures::future::try_join_all;
@@ -20,7 +20,9 @@ use super::state::BillingApi;
 use crate::one_time::payment::Payment;
 use crate::record::{LicenseSource, Record, Sale};
 
-const REVOKED_AT_ONCE: usize = 16;
+const CHANGED_AT_ONCE: usize = 16;
+
+const REASON: &str = "it was bought in test mode";
 
 /// Licenses that were bought in Stripe's test mode.
 #[derive(Serialize, ToSchema)]
@@ -28,8 +30,8 @@ pub(crate) struct TestLicenses {
     licenses: Vec<id::LicenseId>,
 }
 
-/// Whether a working license was bought only with test payments. A license that existed before the purchase, or that
-/// also has a live payment, is not a test license.
+/// Whether a license has not ended, and was bought only with test payments. A license that existed before the purchase,
+/// or that also has a live payment, is not a test license.
 fn is_test(ledger: &Ledger, sale: &Sale) -> bool {
     let has_ended = |end: ledger::time::At| end <= ledger.at();
     let works = ledger
@@ -81,17 +83,28 @@ pub(crate) async fn revoke_test_licenses(
     caller: Caller,
     _: MaybeJson<Nothing>,
 ) -> Result<Resource<TestLicenses>, ApiError> {
-    let licenses = find(&api).await;
-    let revoke = |license: &LicenseId| {
-        let command = Command::RevokeLicense {
-            license: *license,
-            reason: "it was bought in test mode".into(),
-        };
-        api.propose(caller.one_of_many(&api, command))
+    let revoke = |license| Command::RevokeLicense {
+        license,
+        reason: REASON.into(),
     };
-    for some in licenses.chunks(REVOKED_AT_ONCE) {
-        try_join_all(some.iter().map(revoke)).await?;
+    Ok(shown(change_all(&api, &caller, revoke).await?))
+}
+
+/// Suspends the test licenses. The ledger refuses that for those that staff have suspended already.
+pub(super) async fn suspend(api: &Api, caller: &Caller) -> Result<(), ApiError> {
+    let suspend = |license| Command::SuspendLicense {
+        license,
+        reason: REASON.into(),
+    };
+    change_all(api, caller, suspend).await.map(drop)
+}
+
+async fn change_all(api: &Api, caller: &Caller, command: fn(LicenseId) -> Command) -> Result<Vec<LicenseId>, ApiError> {
+    let licenses = find(api).await;
+    let change = |license: &LicenseId| api.propose(caller.one_of_many(api, command(*license)));
+    for some in licenses.chunks(CHANGED_AT_ONCE) {
+        try_join_all(some.iter().map(change)).await?;
     }
     api.cluster().barrier().await?;
-    Ok(shown(licenses))
+    Ok(licenses)
 }

@@ -23,7 +23,7 @@ export function TestLicenses() {
   if (!count) return null;
   return (
     <Callout tone="warn" title={`${quantity(count, 'license')} from test mode`}>
-      <div>Nobody has paid for these, and their keys still work.</div>
+      <div>Nobody has paid for these. Going live suspends them; revoke them to end them permanently.</div>
       {administer && (
         <div>
           <Button variant="default" onClick={() => open('test-licenses')}>
