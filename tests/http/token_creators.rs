@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::people::{PASSWORD, secret_of};
 use crate::support::{Answer, TestServer, text, until};
 
 const ANN: &str = "/people/ann@example.com";
@@ -34,6 +35,36 @@ async fn names(server: &TestServer, query: &str, keeps: fn(&Value) -> bool) -> V
     let mut names: Vec<_> = items.filter(|it| keeps(it)).map(|it| text(&it["name"])).collect();
     names.sort();
     names
+}
+
+#[tokio::test]
+async fn invitation_works_only_while_its_creator_may_invite() {
+    let (server, [admin, ..]) = with_anns_tokens().await;
+    let new = json!({"email": "cy@example.com", "name": "Cy", "role": "owner"});
+    let invite = server.client.post(server.url("/people")).bearer_auth(admin).json(&new);
+    let secret = secret_of(&Answer::of(invite).await.expect(201)["link"]);
+    let link = json!({"secret": secret});
+    for (change, works) in [
+        (json!({"role": "operator"}), false),
+        (json!({"role": "owner", "disabled": true}), false),
+        (json!({"disabled": false}), true),
+    ] {
+        server.patch(ANN, change).await.expect(200);
+        assert_eq!(
+            server.public("POST", "/setup/preview", &link).await.status == 200,
+            works
+        );
+    }
+    Answer::of(server.request("DELETE", ANN)).await.expect(204);
+    let set_up = async |secret: &str| {
+        let body = json!({"secret": secret, "password": PASSWORD});
+        server.public("POST", "/setup", &body).await
+    };
+    for secret in [secret.as_str(), secret.split_once("_per_").unwrap().0] {
+        assert_eq!(set_up(secret).await.body["code"], "INVITATION_INVALID");
+    }
+    let again = server.post("/people/cy@example.com/invitation", json!({})).await;
+    set_up(&secret_of(&again.expect(200)["link"])).await.expect(200);
 }
 
 #[tokio::test]

@@ -1,14 +1,19 @@
 //! Adds people, and creates the links with which they choose a password.
+//!
+//! A link's creator has seen it, so it works only while they may invite that person. Its secret ends with the creator's
+//! id. The ledger stores the hash of the whole secret, so that id cannot be changed or left out.
 
 use axum::extract::State;
 use ledger::Ledger;
+use ledger::actor::Actor;
 use ledger::command::Command;
-use ledger::id::PersonId;
+use ledger::id::{PersonId, SecretHash};
 use ledger::outcome::Outcome;
-use ledger::people::{CreatePerson, NewInvitation};
+use ledger::people::{CreatePerson, Invitation, NewInvitation, Role};
 use ledger::time::Span;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
+use usher_api::auth::api_token;
 use usher_api::auth::caller::Caller;
 use usher_api::auth::role::RoleName;
 use usher_api::http::code::Code;
@@ -114,6 +119,21 @@ pub(super) fn version_after(outcome: &Outcome) -> Result<u32, ApiError> {
     }
 }
 
+/// Returns the invitation with this secret and its hash, if it can be used.
+pub(super) fn usable<'a>(ledger: &'a Ledger, secret: &str, hash: &SecretHash) -> Option<&'a Invitation> {
+    let invitation = ledger.invitation(hash)?;
+    let Some(start) = secret.find("_per_") else {
+        return Some(invitation);
+    };
+    let (creator, invited) = (
+        ledger.person(secret[start + 1..].parse().ok()?)?,
+        ledger.person(invitation.person?)?,
+    );
+    let may_invite =
+        creator.role == Role::Owner || Some(creator.role) == invited.role.customer().map(Role::MemberAdmin);
+    (creator.disabled_at.is_none() && (may_invite || creator.id == invited.id)).then_some(invitation)
+}
+
 /// The link that a call creates. Repeating the call gives the same link.
 pub(super) struct Link {
     secret: Zeroizing<String>,
@@ -124,8 +144,15 @@ impl Link {
     /// link is never issued twice.
     pub(super) fn new(api: &Api, caller: &Caller, person: PersonId, version: u32) -> Self {
         let of = [&person.as_bytes()[..], &version.to_be_bytes()].concat();
+        let random = invitation_text(&caller.derive_of(api, "invitation", &of));
+        let creator = match caller.who().actor() {
+            Actor::Person(person) => Some(person),
+            Actor::Token(token) => api.cluster().ledger(|ledger| api_token::creator(ledger, token)),
+            Actor::System | Actor::Client => None,
+        };
+        let creator = creator.map_or_default(|id| format!("_{id}"));
         Self {
-            secret: invitation_text(&caller.derive_of(api, "invitation", &of)),
+            secret: Zeroizing::new([random.as_str(), &creator].concat()),
         }
     }
 

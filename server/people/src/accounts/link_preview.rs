@@ -10,6 +10,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Resource;
 use utoipa::ToSchema;
 
+use super::invitations::usable;
 use super::secret_text::InvitationText;
 use crate::state::PeopleApi;
 
@@ -39,9 +40,10 @@ pub(crate) async fn preview_link(
     source: Source,
     request: Json<SetUpLink>,
 ) -> Result<Resource<LinkPreview>, ApiError> {
-    let hash = api.lookup().invitation(&request.value.secret.0);
+    let secret = &request.value.secret.0;
+    let hash = api.lookup().invitation(secret);
     let look = |ledger: &Ledger| {
-        let person = ledger.invitation(&hash)?.person.and_then(|id| ledger.person(id));
+        let person = usable(ledger, secret, &hash)?.person.and_then(|id| ledger.person(id));
         let email = person.map(|person| person.email.to_string());
         Some(LinkPreview { email })
     };

@@ -16,6 +16,7 @@ use usher_api::http::resource::Resource;
 use usher_api::http::text::Name;
 use utoipa::ToSchema;
 
+use super::invitations::usable;
 use super::logins::Visitor;
 use super::me::{Me, find};
 use super::secret_text::{InvitationText, NewPassword};
@@ -55,7 +56,7 @@ pub(crate) async fn set_up(
         password,
     } = request.value;
     let hash = api.lookup().invitation(&secret.0);
-    let look = |ledger: &Ledger| ledger.invitation(&hash).map(|invitation| invitation.person);
+    let look = |ledger: &Ledger| usable(ledger, &secret.0, &hash).map(|invitation| invitation.person);
     let invited = visitor.source().find(&api, look).await?;
     let invited = invited.ok_or(Rejection::InvitationInvalid)?;
     let first = || {
