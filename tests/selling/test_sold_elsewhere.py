@@ -251,9 +251,21 @@ def test_refund_does_not_take_the_term_that_was_bought_elsewhere(vendor: Vendor,
     assert (sold.terms()["status"], sold.terms()["seats"]["limit"]) == ("active", 1)
 
 
-def test_revoking_says_that_stripe_continues_to_charge(binary: Path, usher: OneNode, vendor: Vendor) -> None:
-    revoke = f"usher license revoke {vendor.buy().license} --reason refund"
-    assert "Stripe continues to charge" in shell(binary, usher, revoke).stderr
+def test_stopped_license_has_an_alert_while_stripe_charges(binary: Path, usher: OneNode, vendor: Vendor) -> None:
+    sale = vendor.buy()
+
+    def alerts() -> set[bool]:
+        shown = sale.seen()["alert"]
+        return {
+            shown,
+            *(sale.subscription in str(usher.must("GET", path)) for path in ("/cluster", "/billing/figures")),
+        }
+
+    for verb, stops in ("suspend --reason abuse", True), ("reinstate", False), ("revoke --reason abuse", True):
+        said = shell(binary, usher, f"usher license {verb} {sale.license}").stderr
+        assert ("Stripe continues to charge" in said, alerts()) == (stops, {stops})
+    sale.at_stripe("DELETE")
+    assert not sale.seen()["alert"] and not usher.must("GET", "/cluster")["notices"]
 
 
 def test_extras_wait_for_the_first_use_and_updates_are_not_sold_beyond_the_end(vendor: Vendor, relay: Relay) -> None:
@@ -480,7 +492,13 @@ def test_top_up_of_a_shop_is_added_once_and_its_refund_is_final(usher: OneNode) 
 
     add_plan(usher, "scan", meters={"pages": {"allowance": 50}})
     license = usher.must("PUT", "/sales/shop/1", sale(1, plan="scan"))["license_id"]
-    assert [state("a"), state("a"), state("a", amount=9), state("b", meter="ink"), state("b", "2")] == [70, 70, 400, 400, 404]
+    assert [state("a"), state("a"), state("a", amount=9), state("b", meter="ink"), state("b", "2")] == [
+        70,
+        70,
+        400,
+        400,
+        404,
+    ]
     assert [state("overtaken", ended=True), state("overtaken")] == [0, 0]
     assert usher.must("GET", f"/licenses/{license}/meters")["items"][0]["left"] == 120
     assert [state("a", ended=True), state("a")] == [0, 0]

@@ -50,6 +50,7 @@ pub mod settings;
 mod sold;
 pub mod statement;
 pub mod statistics;
+pub mod stopped;
 pub mod stripe;
 pub mod summary;
 mod sync;

@@ -226,7 +226,8 @@ pub(super) async fn view(api: &Api) -> ClusterView {
     of_ends.extend(usher_api::clocks::of_single_nodes(&status));
     of_ends.extend(ends.iter().filter_map(|end| end.warning.clone()));
     of_ends.extend(api.cluster().ledger(super::overdue_loans::warning));
-    let of_payments = Vec::from_iter(usher_billing::api::payment_warning(api).await);
+    let mut of_payments = Vec::from_iter(usher_billing::api::payment_warning(api).await);
+    of_payments.extend(usher_billing::stopped::warning(api.cluster()));
     let of_sites = usher_sites::notices::alerts(api).await;
     let public_certificates = PublicCertificate::all(api);
     let of_names = public_certificates.iter().filter_map(|it| it.problem.clone()).collect();

@@ -59,6 +59,12 @@ pub(crate) async fn current(api: &Api) -> Vec<Problem> {
     add(Subject::Sites, sites, Some("A site or a grant needs your attention."));
     let refusal = Vec::from_iter(cluster.ledger(usher_billing::refusal::warning));
     add(Subject::Stripe, refusal, Some("Stripe has refused a call."));
+    let stopped = Vec::from_iter(usher_billing::stopped::warning(cluster));
+    add(
+        Subject::Payments,
+        stopped,
+        Some("Stripe charges for a license that is revoked or suspended."),
+    );
     problems.extend(usher_billing::api::payment_problem(api).await);
     problems
 }

@@ -287,6 +287,11 @@ function whoGoesOn(license: License) {
   return `${quantity(sessions, 'live session')} ${sessions === 1 ? 'ends' : 'end'} at the next heartbeat.`;
 }
 
+const chargeNote = ({ billing }: License) =>
+  billing &&
+  !['canceling', 'ended'].includes(billing.state) &&
+  ' Stripe continues to charge for its subscription until you cancel that.';
+
 function Suspend({ license, onClose }: DialogProps) {
   const save = useSave({
     send: (reason: string, header) =>
@@ -297,6 +302,7 @@ function Suspend({ license, onClose }: DialogProps) {
   return (
     <ReasonDialog title="Suspend the license" submit="Suspend" save={save} onClose={onClose}>
       Nobody can take a seat until you reinstate the license. {whoGoesOn(license)}
+      {chargeNote(license)}
     </ReasonDialog>
   );
 }
@@ -311,9 +317,7 @@ function Revoke({ license, onClose }: DialogProps) {
   return (
     <ReasonDialog title="Revoke the license" submit="Revoke license" save={save} onClose={onClose}>
       This cannot be undone: the key never works again. {whoGoesOn(license)} To stop a license temporarily, suspend it.
-      {license.billing &&
-        !['canceling', 'ended'].includes(license.billing.state) &&
-        ' Stripe continues to charge for its subscription until you cancel that.'}
+      {chargeNote(license)}
     </ReasonDialog>
   );
 }

@@ -22,7 +22,7 @@ use utoipa::{IntoParams, ToSchema};
 use super::payments::{self, PaymentView};
 use super::state::BillingApi;
 use super::subscriptions::Subscription;
-use crate::history::{Summary, kept_from};
+use crate::history::kept_from;
 use crate::one_time::payment::Payment;
 use crate::received::Received;
 use crate::record::{LicenseSource, Record, Sale};
@@ -103,9 +103,14 @@ fn calculate(api: &Api, at: Option<Timestamp>) -> SalesFigures {
     let now = cluster.ledger(Ledger::at);
     let at = at.map_or(now, |Timestamp(at)| at.clamp(kept_from(now), now));
     let sales = Sales::at(documents::each(cluster, None), at, cluster.ledger(Settings::of).live);
-    let at_risk = sales.at_risk();
-    let view =
-        |of: &Summary| cluster.ledger(|ledger| Some(Subscription::of(ledger, Record::of(ledger, &of.id)?.value)));
+    let stopped: BTreeSet<_> = crate::stopped::all(cluster).take_while(|_| at == now).collect();
+    let others = sales
+        .at_risk()
+        .into_iter()
+        .map(|of| &of.id)
+        .filter(|id| !stopped.contains(*id));
+    let at_risk: Vec<_> = stopped.iter().chain(others).collect();
+    let view = |id: &String| cluster.ledger(|ledger| Some(Subscription::of(ledger, Record::of(ledger, id)?.value)));
     let has_alert = |payment: &Payment| cluster.ledger(|ledger| payment.alert(ledger).is_some());
     let mut alerts: Vec<_> = payments::all(api).filter(has_alert).collect();
     alerts.sort_by_key(|payment| Reverse(payment.paid_at));

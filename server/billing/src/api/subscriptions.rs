@@ -22,6 +22,7 @@ use crate::price::Price;
 use crate::queue::Progress;
 use crate::record::Record;
 use crate::settings::Settings;
+use crate::stopped;
 use crate::wanted::State as SubscriptionState;
 
 /// A subscription's data from Stripe, and the state that usher derives from it.
@@ -61,7 +62,7 @@ pub(crate) struct Subscription {
 impl Subscription {
     pub(super) fn of(ledger: &Ledger, record: Record) -> Self {
         let customer = record.customer.and_then(|id| ledger.customer(id));
-        let alert = record.alert(ledger.at(), Progress::of(ledger).compared_at);
+        let alert = stopped::alert(ledger, &record).or(record.alert(ledger.at(), Progress::of(ledger).compared_at));
         let (is_alert, explanation) = (
             alert.is_some(),
             alert.unwrap_or(record.standing.state.explanation()).to_owned(),

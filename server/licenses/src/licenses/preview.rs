@@ -7,7 +7,7 @@ use ledger::catalogue::{License, LicenseStatus};
 use ledger::command::Command;
 use ledger::id::LicenseId;
 use ledger::outcome::Kind;
-use ledger::sale::Seller;
+use ledger::sale::{Cause, Seller};
 use raft::ProposeError;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -136,7 +136,8 @@ fn note(api: &Api, (before, old): (&Ledger, &License), (after, new): (&Ledger, &
     let is_running = billing.is_some_and(|state| state != BillingState::Ended);
     let (statements, moves) = (after.statements(new), new.expires_at != old.expires_at);
     let sets_end = (statements.gifts().end).is_some_and(|end| Some(end) != before.statements(old).gifts().end);
-    if matches!(new.status, LicenseStatus::Revoked { .. }) {
+    let is_suspended = |ledger: &Ledger, license: &License| ledger.suspended_for(license).contains(&Cause::Staff);
+    if matches!(new.status, LicenseStatus::Revoked { .. }) || (is_suspended(after, new) && !is_suspended(before, old)) {
         (is_running && billing != Some(BillingState::Canceling))
             .then_some("Stripe continues to charge for the subscription until you cancel it.")
     } else if is_running && moves && version_5::replaces_each_end(before) {
