@@ -106,10 +106,26 @@ def test_an_early_end_with_money_back_ends_the_license(vendor: Vendor, stripe: S
     sale = vendor.buy(price=vendor.yearly)
     stripe.advance(2 * DAY)
     if how == "credit note":
-        stripe.store.all("invoice")[0]["post_payment_credit_notes_amount"] = 86523
+        note = {"invoice": stripe.store.all("invoice")[0]["id"], "amount": 86523, "out_of_band_amount": 86523}
+        stripe.call("POST", "/v1/credit_notes", note)
     sale.at_stripe("DELETE", "", {"prorate": how == "credit"})
     assert sale.outcome() == ("ended", "LICENSE_EXPIRED")
     assert sale.buyer.must("GET", f"/licenses/{sale.license}/billing")["can_buy"]
+
+
+@pytest.mark.parametrize(("part", "state"), [("out_of_band_amount", "refunded"), ("credit_amount", "active")])
+def test_credit_note_refunds_an_invoice_that_was_marked_as_paid(vendor: Vendor, part: str, state: str) -> None:
+    sale, stripe = vendor.buy(), vendor.stripe
+    stripe.set_card(sale.subscription, works=False)
+    stripe.advance(32 * DAY)
+    invoice = stripe.call(
+        "POST", f"/v1/invoices/{sale.at_stripe('GET')['latest_invoice']}/pay", {"paid_out_of_band": True}
+    )
+    stripe.call(
+        "POST", "/v1/credit_notes", {"invoice": invoice["id"], "amount": invoice["total"], part: invoice["total"]}
+    )
+    vendor.usher.must("POST", "/billing/sync", {"full": True})
+    assert sale.seen()["state"] == state
 
 
 def test_license_stays_valid_while_collection_is_paused(vendor: Vendor, stripe: Stripe) -> None:

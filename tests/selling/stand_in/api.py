@@ -94,6 +94,7 @@ FILTERS = {
     "charge": "customer payment_intent",
     "checkout.session": "created.gte customer payment_intent status subscription",
     "coupon": "",
+    "credit_note": "invoice",
     "customer": "email",
     "dispute": "charge payment_intent",
     "event": "created.gte type types.*",
@@ -132,6 +133,7 @@ ROUTES = [
     Route("checkout.session", "expire", sessions.expire_checkout),
     Route("customer", "create", catalog.create_customer, "name email metadata.* test_clock"),
     Route("customer", "delete", catalog.delete),
+    Route("credit_note", "create", invoices.credit, "invoice amount credit_amount out_of_band_amount"),
     Route("customer", "modify", catalog.update_customer, "name email metadata.*"),
     Route(
         "invoice",

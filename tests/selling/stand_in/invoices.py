@@ -179,6 +179,22 @@ def pay(store: Store, invoice: Json, form: Form) -> Json:
     return invoice
 
 
+def credit(store: Store, form: Form) -> Json:
+    """Issues a credit note for a paid invoice. Its parts must add up to its amount."""
+    invoice, amount = store.get("invoice", form["invoice"]), form.number("amount", 0)
+    _require(invoice, "paid")
+    to_balance, outside = form.number("credit_amount", 0), form.number("out_of_band_amount", 0)
+    if to_balance + outside != amount:
+        raise Refused("The sum of the credit and the out of band amount must equal the credit note's amount.")
+    invoice["post_payment_credit_notes_amount"] += amount
+    store.get("customer", invoice["customer"])["balance"] -= to_balance
+    note = store.add(
+        "credit_note", invoice=invoice["id"], amount=amount, status="issued", out_of_band_amount=outside or None
+    )
+    store.emit("credit_note.created", note)
+    return note
+
+
 def void(store: Store, invoice: Json, _: Form | None = None) -> Json:
     _require(invoice, "open")
     invoice |= {"status": "void", "next_payment_attempt": None, "_overdue_at": None}

@@ -17,6 +17,7 @@ PREFIXES = {
     "charge": "ch",
     "checkout.session": "cs_test",
     "coupon": "coupon",
+    "credit_note": "cn",
     "customer": "cus",
     "dispute": "du",
     "event": "evt",

@@ -25,12 +25,13 @@ use crate::stripe::client::{Form, Stripe, StripeError};
 use crate::stripe::objects::{self, Created};
 
 /// The collections that the API key must be able to read.
-const READ: [&str; 12] = [
+const READ: [&str; 13] = [
     "prices",
     "customers",
     "subscriptions",
     "invoices",
     "invoiceitems",
+    "credit_notes",
     "invoice_payments",
     "payment_intents",
     "charges",

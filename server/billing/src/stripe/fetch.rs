@@ -8,8 +8,8 @@ use serde_json::Value;
 
 use super::client::{Form, Stripe, StripeError};
 use super::objects::{
-    Charge, CheckoutSession, Customer, Dispute, Invoice, InvoicePayment, InvoicedPage, Line, List, PaidPage,
-    PaymentMethod, Price, Subscription, Time,
+    Charge, CheckoutSession, CreditNote, Customer, Dispute, Invoice, InvoicePayment, InvoicedPage, Line, List,
+    PaidPage, PaymentMethod, Price, Subscription, Time,
 };
 use crate::statement::{Books, Payments};
 
@@ -329,7 +329,36 @@ impl Stripe {
             let all: Vec<InvoicePayment> = self.list("invoice_payments", Form::of("invoice", invoice)).await?;
             sum.paid = all.iter().filter_map(|payment| payment.amount_paid).sum();
         }
+        for invoice in invoices.iter().filter(|invoice| invoice.amount_credited > 0) {
+            if !contested.contains_key(&invoice.id)
+                && let Some(payments) = self.returned_by_hand(invoice).await?
+            {
+                contested.insert(invoice.id.clone(), payments);
+            }
+        }
         Ok(contested)
+    }
+
+    /// The payment and the refunds of an invoice that was marked as paid. It has no charge, so only credit notes show
+    /// its refunds. A credit to the customer's balance is no refund, because it pays later invoices.
+    async fn returned_by_hand(&self, invoice: &Invoice) -> Result<Option<Payments>, StripeError> {
+        let filter = || Form::of("invoice", &invoice.id);
+        let payments: Vec<InvoicePayment> = self.list("invoice_payments", filter()).await?;
+        if payments.iter().any(InvoicePayment::is_collected) {
+            return Ok(None);
+        }
+        let notes: Vec<CreditNote> = match self.reporting(None).list("credit_notes", filter()).await {
+            // If the API key may not read credit notes, the credited amount still causes an alert.
+            Err(StripeError::Refused(_)) => Vec::new(),
+            other => other?,
+        };
+        let issued = notes.iter().filter(|note| note.status != "void");
+        let refunded = issued.filter_map(|note| note.out_of_band_amount).sum();
+        Ok((refunded > 0).then(|| Payments {
+            paid: invoice.amount_due,
+            refunded,
+            ..Payments::default()
+        }))
     }
 
     pub(crate) async fn outcome(&self, charge: &Charge) -> Result<Payments, StripeError> {

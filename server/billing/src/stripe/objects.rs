@@ -280,6 +280,22 @@ pub(crate) struct InvoicePayment {
     pub(crate) invoice: String,
     /// The amount paid; `None` until the payment is made.
     pub(crate) amount_paid: Option<i64>,
+    #[serde(default)]
+    payment: Value,
+}
+
+impl InvoicePayment {
+    /// Whether Stripe has collected the money.
+    pub(crate) fn is_collected(&self) -> bool {
+        self.amount_paid > Some(0) && matches!(self.payment["type"].as_str(), Some("payment_intent" | "charge"))
+    }
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct CreditNote {
+    pub(crate) status: String,
+    /// The amount that the vendor returns outside of Stripe.
+    pub(crate) out_of_band_amount: Option<i64>,
 }
 
 #[derive(Debug, Deserialize)]
