@@ -156,6 +156,34 @@ async fn trial_started_while_the_cluster_clock_lagged_keeps_its_length_after_the
 }
 
 #[tokio::test]
+async fn updates_from_a_first_use_keep_their_length_when_a_lagging_clock_catches_up() {
+    let (server, clock, _) = with_license().await;
+    let file = "Reference,Key\nA,FROM-FIRST-USE-1\nB,WITH-OWN-DATE-2\n";
+    server
+        .patch("/plans/pro", json!({"updates_days": 30}))
+        .await
+        .expect(200);
+    let import = json!({"file": STANDARD.encode(file), "plan": "pro", "redeemable": true});
+    server.post("/imports", import).await.expect(200);
+    clock.set_wall_ahead(20 * DAY, false);
+    let cluster = server.server.node().cluster();
+    until("the leader's report", async || cluster.ledger(Ledger::clock_lag)).await;
+    let license = async |key: &str| server.get(&format!("/licenses?search={key}")).await.expect(200)["items"][0].take();
+    let keys = ["FROM-FIRST-USE-1", "WITH-OWN-DATE-2"];
+    for key in keys {
+        server.acquire(key, "laptop-fingerprint").await.expect(200);
+    }
+    let own = format!("/licenses/{}", text(&license(keys[1]).await["id"]));
+    server.patch(&own, json!({"updates_until": day(40)})).await.expect(200);
+    let confirm = server.post("/cluster/clock/confirm", json!({"time": day(20)}));
+    confirm.await.expect(200);
+    for (key, days) in keys.into_iter().zip([50, 40]) {
+        let end = text(&license(key).await["updates_until"]);
+        assert!(day(days - 1) < end && end < day(days + 2), "{key}: {end}");
+    }
+}
+
+#[tokio::test]
 async fn cluster_clock_follows_synchronised_clocks_forward_but_never_back() {
     let (server, clock, _) = with_license().await;
     clock.set_wall_ahead(400 * DAY, true);

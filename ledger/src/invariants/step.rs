@@ -61,6 +61,8 @@ pub(crate) struct LicenseBefore {
     pub(crate) suspensions: Vec<Suspension>,
     pub(crate) dates: Dates,
     pub(crate) first_use: Option<FirstUse>,
+    /// Whether the license still has the updates that began with its first use, and nothing was sold for it.
+    pub(crate) has_first_updates: bool,
     pub(crate) is_floating: bool,
     /// How long a session keeps its seat after a heartbeat.
     pub(crate) held_for: Span,
@@ -98,6 +100,12 @@ impl Before {
                 suspensions: ledger.statements(license).suspensions,
                 dates: ledger.dates(license.id),
                 first_use: ledger.first_use(license.id),
+                has_first_updates: (ledger.catalogue.settings.listed(license.id).first_updates_until).is_some_and(
+                    |end| {
+                        ledger.dates(license.id).updates_until == Some(end)
+                            && ledger.statements(license).is_only_staffs()
+                    },
+                ),
                 is_floating: ledger.activation_terms(license.plan).is_none(),
                 held_for: held_for(&ledger.catalogue.known_terms(license.id).plan.terms),
             };

@@ -72,6 +72,7 @@ pub(crate) fn license_settings() -> Vec<LicenseSetting> {
             next_months: None,
             next_years: Some(LATER),
         }),
+        LicenseSetting::FirstUpdatesUntil(Some(LATER)),
     ]
 }
 

@@ -154,7 +154,8 @@ pub(crate) fn term_starts_once(step: Step<'_>) -> Verdict {
 }
 
 /// FirstUseOnce: a license that records its first use does so with its first token or permit, and with nothing else.
-/// Updates that count from the first use start then, unless they have an end.
+/// Updates that count from the first use start then, unless they have an end. They move when a clock that lagged then
+/// catches up, unless the same step changes the license.
 pub(crate) fn first_use_once(step: Step<'_>) -> Verdict {
     let (after, at) = (step.after, step.after.at());
     step.before.licenses.iter().try_for_each(|(license, was)| {
@@ -164,6 +165,11 @@ pub(crate) fn first_use_once(step: Step<'_>) -> Verdict {
             (Some(FirstUse::Waiting { updates }), Some(FirstUse::At(used))) => {
                 let until = was.dates.updates_until.or(updates.map(|length| at.after(length)));
                 is_signed && used == at && after.dates(*license).updates_until == until
+            }
+            (Some(FirstUse::At(used)), now) if was.has_first_updates => {
+                let until = was.dates.updates_until.map(|end| end.after(step.caught_up(used)));
+                let is_changed = after.license(*license).is_none_or(|row| row.version != was.row.version);
+                now == was.first_use && (is_changed || after.dates(*license).updates_until == until)
             }
             (before, now) => before == now,
         };

@@ -13,6 +13,7 @@ use crate::outcome::Rejection;
 use crate::reject::not_allowed;
 use crate::time::{At, Span};
 use crate::validate::{self, invalid};
+use crate::version::Feature;
 use crate::write::Write;
 
 const LATE_MAX: Span = Span::from_secs(366 * 86_400);
@@ -95,9 +96,33 @@ impl Ledger {
         let used = LicenseSetting::FirstUse(Some(FirstUse::At(at)));
         self.change_license_settings(license, &[LicenseSetting::Dates(dates), used]);
         if updates.is_some() {
+            if self.supports(Feature::LaggingUpdates) {
+                self.change_license_settings(license, &[LicenseSetting::FirstUpdatesUntil(dates.updates_until)]);
+            }
             let update = UpdateLicense::unchanged(license, None);
             let command = PutLicense::with_dates(Write::Update(update), dates).into();
             self.record(Actor::System, AuditEvent::Changed { command });
+        }
+    }
+
+    /// Moves the end of the updates that began with a first use since the cluster clock began to lag.
+    pub(crate) fn move_first_updates(&mut self, since: At, step: Span) {
+        let moved = |license| {
+            let (mut dates, settings) = (
+                self.catalogue.own_dates(license),
+                self.catalogue.settings.listed(license),
+            );
+            let end = settings
+                .first_updates_until
+                .filter(|end| dates.updates_until == Some(*end))?;
+            let has_lagged = matches!(settings.first_use, Some(FirstUse::At(used)) if used >= since);
+            dates.updates_until = Some(end.after(step));
+            (has_lagged && self.statements(self.license(license)?).is_only_staffs()).then_some((license, dates))
+        };
+        let all: Vec<_> = self.catalogue.settings.license_ids().filter_map(moved).collect();
+        for (license, dates) in all {
+            let first = LicenseSetting::FirstUpdatesUntil(dates.updates_until);
+            self.change_license_settings(license, &[LicenseSetting::Dates(dates), first]);
         }
     }
 

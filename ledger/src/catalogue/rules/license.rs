@@ -35,7 +35,9 @@ impl Ledger {
                 Err(not_allowed("this setting changes only with the rules of the license"))
             }
             LicenseSetting::OwnUnits(_) => Err(not_allowed("this setting changes only with the units of the license")),
-            LicenseSetting::Lapsed(_) => Err(not_allowed("this setting changes only with the cluster clock")),
+            LicenseSetting::Lapsed(_) | LicenseSetting::FirstUpdatesUntil(_) => {
+                Err(not_allowed("this setting changes only with the cluster clock"))
+            }
             LicenseSetting::FirstUse(first_use) => {
                 self.check_first_use(&put.license, *first_use).map(|()| setting.clone())
             }

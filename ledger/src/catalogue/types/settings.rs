@@ -159,6 +159,8 @@ settings! {
     NextPeriodsFrom(next_periods_from: Option<At>) needs Meters;
     /// The starts of periods that no purchase has set. A later start closes an open period that began before it.
     PeriodStarts(period_starts: PeriodStarts) needs Meters;
+    /// The end of the updates that began with the first use. Any other end was chosen by a person or a sale.
+    FirstUpdatesUntil(first_updates_until: Option<At>) needs LaggingUpdates;
 }
 
 impl PlanSettings {

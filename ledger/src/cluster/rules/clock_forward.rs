@@ -1,4 +1,4 @@
-//! When a lagging cluster clock catches up, the terms and trials that began during the lag move forward with it.
+//! When a lagging cluster clock catches up, the terms, updates and trials that began during the lag move with it.
 //!
 //! Otherwise, if the clock lags by 20 days, a 14-day trial that starts today would end as soon as the clock steps
 //! forward.
@@ -28,7 +28,7 @@ impl Ledger {
         Outcome::Done
     }
 
-    /// Moves the trials and terms that began during a lag, after the clock has advanced by `step`.
+    /// Moves the trials, terms and updates that began during a lag, after the clock has advanced by `step`.
     pub(crate) fn follow_step(&mut self, step: Span) {
         let Some(lag) = self.clock_lag().filter(|_| step > ClockLag::PAUSE_MAX) else {
             return;
@@ -44,6 +44,7 @@ impl Ledger {
             row.trial_ends_at = row.trial_ends_at.map(|end| end.after(step).min(whole).max(end));
             self.activations.put(row);
         }
+        self.move_first_updates(lag.since, step);
         for (license, started_at) in self.started_terms() {
             if started_at >= lag.since {
                 self.move_term(license, started_at.after(step), |end| end.after(step));
