@@ -318,7 +318,7 @@ def test_a_seat_that_another_process_deactivates_returns_the_offline_amount(
     program = with_offline_amount(machine.run(sdk), vendor, sold)
     assert machine.run(sdk).do("deactivate")["deactivated"]
     program.do("spend", "pages", 7)
-    machine.tick_until(lambda: program.state() == "lost", "the loss of the seat")
+    machine.tick_until(lambda: program.state() == "lost", "the loss of the seat", step=5)
     program.release()
     assert booked(vendor, sold) == (7, 0)
 
