@@ -60,7 +60,7 @@ class Recording:
             phase, last = self.protocol.standing.phase, pending[-1] if pending else None
             may_release = phase is not Phase.RELEASING and not isinstance(last, messages.CheckLoan)
             if may_release and (phase is Phase.OVER or self.random.random() < 0.04):
-                pending = self._record({"release": 5.0}, self.protocol.release(self.now, 5.0))
+                pending = self._record({"release": 5.0, **self._follow()}, self.protocol.release(self.now, 5.0))
             elif isinstance(last, messages.Send):
                 pending = self._answer(last.call)
             elif isinstance(last, messages.CheckLoan):
@@ -68,8 +68,13 @@ class Recording:
             else:
                 due = self.protocol.wake_in(self.now) or 0.0
                 self._pass(self.random.choice([due, due, due, due / 2, due + 400, due + 2_500]))
-                pending = self._record({"woke": True}, self.protocol.woke(self.now))
+                pending = self._record({"woke": True, **self._follow()}, self.protocol.woke(self.now))
         return {"seed": self.seed, "pace": asdict(self.pace), "chances": self.chances, "steps": self.steps}
+
+    def _follow(self) -> Json:
+        url = self.random.randrange(self.pace.urls)
+        self.protocol.follow(url)
+        return {"follow": url}
 
     def _chance(self) -> float:
         self.chances.append(self.random.randrange(1000) / 1000)
@@ -111,7 +116,8 @@ class Recording:
         token = _token(allowance, high_water_mark) if allowance and high_water_mark else None
         event = {"token": token, "leftover": leftover, "loan": _loan(loan), "deleted": deleted and deleted.value}
         return self._record(
-            {"start": event}, self.protocol.start(self.now, Kept(allowance, high_water_mark, leftover, loan, deleted))
+            {"start": event, **self._follow()},
+            self.protocol.start(self.now, Kept(allowance, high_water_mark, leftover, loan, deleted)),
         )
 
     def _check(self, loan: HeldLoan) -> list[Action]:

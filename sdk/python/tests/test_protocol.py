@@ -108,7 +108,9 @@ def test_a_release_does_not_wait_for_a_leader_that_has_not_answered_yet() -> Non
     assert machine.protocol is not None
     now = machine.now()
     later = replace(now, wall=now.wall + 300, boot=now.boot + 300)
-    actions = [*machine.protocol.woke(later), *machine.protocol.release(later, 5.0)]
+    actions = machine.protocol.woke(later)
+    machine.protocol.follow(0)
+    actions += machine.protocol.release(later, 5.0)
     calls = [action.call for action in actions if isinstance(action, Send)]
     assert [(call.kind, call.url) for call in calls] == [(Kind.HEARTBEAT, 1), (Kind.RELEASE, 0)]
 

@@ -15,7 +15,7 @@ use crate::error::{Error, ErrorAction};
 use crate::files::{Codes, LoanFiles, StoredPermit, latest_codes, product_prefix};
 use crate::identity::Identity;
 use crate::machine::Grade;
-use crate::net::Sending;
+use crate::net::{Sending, attempt_timeout};
 use crate::options::Options;
 use crate::permit::{HeldPermit, Permit};
 use crate::product_file::Prefix;
@@ -103,21 +103,17 @@ impl Options {
     /// The return code of a permit is entered in the portal instead.
     pub fn send_return_code(&self, code: &str) -> Result<bool, Error> {
         let (mut transport, body) = (self.with_settings(Settings::transport)?, json!({"return_code": code}));
-        let sending = Sending::new(
-            Method::POST,
-            "/api/v1/licenses/return",
-            Some(&body),
-            Duration::from_secs(10),
-        );
-        let mut result = Ok(false);
-        for index in 0..transport.servers.len() {
-            match transport.ask(index, &sending) {
-                Ok(_) => return Ok(true),
-                Err(error) if error.code() == "SESSION_NOT_FOUND" => return Ok(false),
-                Err(error) => result = Err(error.most_telling(result.as_ref().err())),
-            }
+        let returned = transport.round(|transport, index, has_others| {
+            let timeout = attempt_timeout(Duration::from_secs(10), has_others);
+            transport.ask(
+                index,
+                &Sending::new(Method::POST, "/api/v1/licenses/return", Some(&body), timeout),
+            )
+        });
+        match returned {
+            Err(error) if error.code() == "SESSION_NOT_FOUND" => Ok(false),
+            other => other.map(|_| true),
         }
-        result
     }
 }
 

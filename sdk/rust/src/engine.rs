@@ -136,6 +136,7 @@ impl Engine {
 
     fn hold_session(&mut self, kept: Kept) -> Result<Next, Error> {
         let clock = self.shared.clock.clone();
+        self.protocol.follow(self.exchange.transport.current());
         let mut actions = VecDeque::from(self.protocol.start(&clock.now(), kept));
         loop {
             if let Some(held) = self.granted.take() {
@@ -156,6 +157,7 @@ impl Engine {
                     return Ok(Next::End(Ending::Unknown));
                 }
                 (None | Some(Action::Send(_)), Some(budget)) => {
+                    self.protocol.follow(self.exchange.transport.current());
                     actions = self.protocol.release(&clock.now(), budget).into();
                 }
                 (Some(action), _) => actions.extend(self.perform(action)),
@@ -327,6 +329,7 @@ impl Engine {
         if is_shared {
             shared.file().save_again(&shared.clock);
         }
+        self.protocol.follow(self.exchange.transport.current());
         self.protocol.woke(&shared.clock.now())
     }
 

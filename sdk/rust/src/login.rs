@@ -15,7 +15,7 @@ use crate::clock::{moment, parse_time};
 use crate::digest::{base32, base64url, random, sha256};
 use crate::error::{Error, ErrorKind};
 use crate::files::logins;
-use crate::net::{Sending, Transport};
+use crate::net::{Sending, Transport, attempt_timeout};
 use crate::options::Options;
 use crate::settings::Settings;
 
@@ -71,10 +71,11 @@ impl PendingLogin {
         })?;
         let urls = transport.servers.iter().map(ToString::to_string).collect();
         // Find a working server first, so that the user is not sent to a server that is down.
-        let (index, _) = first_answer(
-            &mut transport,
-            &Sending::new(Method::GET, "/api/v1/branding", None, CALL_WITHIN),
-        )?;
+        let index = transport.round(|transport, index, has_others| {
+            let timeout = attempt_timeout(CALL_WITHIN, has_others);
+            let sending = Sending::new(Method::GET, "/api/v1/branding", None, timeout);
+            transport.ask(index, &sending).map(|_| index)
+        })?;
         let (listener, port) =
             listen().map_err(|error| Error::configuration(format!("Cannot listen on 127.0.0.1: {error}.")))?;
         let (verifier, state) = (base64url(random::<32>()), base32(&random::<20>()));
@@ -205,12 +206,13 @@ impl PendingLogin {
     /// Exchanges the code for a token. If the servers are busy, it waits as long as the code is valid.
     fn redeem(&mut self, code: &str) -> Result<Value, Error> {
         let (begun, body) = (Instant::now(), json!({"code": code, "verifier": self.verifier}));
+        let sending = Sending::new(Method::POST, "/api/v1/user-tokens", Some(&body), CALL_WITHIN);
         loop {
-            let error = match first_answer(
-                &mut self.transport,
-                &Sending::new(Method::POST, "/api/v1/user-tokens", Some(&body), CALL_WITHIN),
-            ) {
-                Ok((_, made)) => return Ok(made),
+            let error = match self
+                .transport
+                .round(|transport, index, _| transport.ask(index, &sending))
+            {
+                Ok(made) => return Ok(made),
                 Err(error) => error,
             };
             let wait = error.retry_after().unwrap_or_default().max(Duration::from_secs(1));
@@ -231,17 +233,4 @@ fn listen() -> io::Result<(TcpListener, u16)> {
     listener.set_nonblocking(true)?;
     let port = listener.local_addr()?.port();
     Ok((listener, port))
-}
-
-/// The first server that answers, and its answer or refusal.
-fn first_answer(transport: &mut Transport, sending: &Sending<'_>) -> Result<(usize, Value), Error> {
-    let mut errors = Vec::new();
-    loop {
-        let index = errors.len();
-        match transport.ask(index, sending) {
-            Ok(answer) => return Ok((index, answer)),
-            Err(error) if !error.is_refusal() && index + 1 < transport.servers.len() => errors.push(error),
-            Err(error) => return Err(error.most_telling(&errors)),
-        }
-    }
 }

@@ -7,7 +7,7 @@ use crate::error::{Error, ErrorAction};
 use crate::files::{KeptKey, StoredPermit};
 use crate::identity::Identity;
 use crate::meter::Leftovers;
-use crate::net::Transport;
+use crate::net::{Transport, attempt_timeout};
 use crate::options::Options;
 use crate::permit::{Permit, calls};
 use crate::seat::RELEASE_WITHIN;
@@ -29,7 +29,9 @@ impl Options {
                 .ok();
             let (mut transport, timeout) = connect(settings)?;
             let asker = (license.key.as_str(), verifier.as_ref());
-            let answer = transport.round(|transport, index, _| calls::list(transport, index, timeout, asker))?;
+            let answer = transport.round(|transport, index, has_others| {
+                calls::list(transport, index, attempt_timeout(timeout, has_others), asker)
+            })?;
             Ok(Activation::listed(&answer))
         })
     }
@@ -109,7 +111,9 @@ fn end_activation(settings: &Settings, identity: &Identity, permit: &Permit, key
     };
     leftovers.report(settings, &mut transport, &verifier.hardware_id);
     let asker = (permit, key, verifier);
-    transport.round(|transport, index, _| calls::deactivate(transport, index, timeout, asker).map(drop))
+    transport.round(|transport, index, has_others| {
+        calls::deactivate(transport, index, attempt_timeout(timeout, has_others), asker)
+    })
 }
 
 /// The transport, and the timeout of one attempt.

@@ -10,6 +10,7 @@ use zeroize::Zeroizing;
 use crate::clock::Clock;
 use crate::error::Error;
 use crate::machine::PartIds;
+use crate::net::ServerChoice;
 use crate::usage::{self, Use};
 use crate::variables::Variables;
 
@@ -49,6 +50,8 @@ pub struct Options {
     pub(crate) environment: Option<Variables>,
     pub(crate) clock: Option<Clock>,
     pub(crate) part_ids: Option<PartIds>,
+    /// Set only in the copy that a seat keeps.
+    pub(crate) server_choice: Option<ServerChoice>,
     #[cfg(feature = "unverified")]
     pub(crate) is_unverified: bool,
 }

@@ -49,10 +49,11 @@ impl Options {
 
     /// Starts to acquire the seat and returns immediately. [`Seat::wait`] has the result; dropping the seat cancels it.
     pub fn start(&self) -> Result<Seat, Error> {
-        let warnings = Warnings::default();
+        let (warnings, mut options) = (Warnings::default(), self.clone());
         let (engine, kept, attempts, meters, prefix) = warnings.collect(|| {
             self.with_settings(|settings| {
                 warnings.rename_with(&settings.prefix);
+                options.server_choice = Some(settings.server_choice.clone());
                 let mut attempts = Attempts::new(settings);
                 let (engine, kept) = attempts.prepare()?;
                 let meters = Meters::new(&engine, settings, &warnings);
@@ -69,7 +70,7 @@ impl Options {
             shared,
             meters,
             hardware_id,
-            options: self.clone(),
+            options,
             prefix,
             warnings,
             process: std::process::id(),

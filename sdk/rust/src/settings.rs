@@ -13,7 +13,7 @@ use crate::clock::Clock;
 use crate::error::{Error, ErrorAction, ErrorKind};
 use crate::files::{KeptKey, PermitFiles, all_accounts};
 use crate::machine::{License, Machine, Parts};
-use crate::net::{Server, Transport};
+use crate::net::{Server, ServerChoice, Transport};
 use crate::options::Options;
 use crate::product_file::{Prefix, ProductFile};
 use crate::protocol::Pace;
@@ -68,6 +68,7 @@ pub(crate) struct Settings {
     pub(crate) spent: f64,
     /// Whether another attempt follows this one, which therefore ends early and joins no queue.
     pub(crate) is_brief: bool,
+    pub(crate) server_choice: ServerChoice,
     /// The CA of the product file.
     ca: Option<String>,
 }
@@ -91,6 +92,7 @@ impl Settings {
             key_choice: KeyChoice::Usual,
             spent: 0.0,
             is_brief: false,
+            server_choice: options.server_choice.clone().unwrap_or_default(),
             ca: None,
         };
         let Some(file) = options.product_file.as_deref().map(ProductFile::parse).transpose()? else {
@@ -319,12 +321,9 @@ impl Settings {
     pub(crate) fn transport(&self) -> Result<Transport, Error> {
         let ca_file = self.options.ca_file.clone().filter(|path| !path.as_os_str().is_empty());
         let ca_file = ca_file.or_else(|| self.env.find(variables::CA).map(|given| pasted::path(&given.text)));
-        Ok(Transport::new(
-            self.servers()?,
-            ca_file,
-            self.ca.clone(),
-            self.env.clone(),
-        ))
+        let mut transport = Transport::new(self.servers()?, ca_file, self.ca.clone(), self.env.clone());
+        transport.choice = self.server_choice.clone();
+        Ok(transport)
     }
 
     pub(crate) fn pace(&self, urls: usize) -> Result<Pace, Error> {

@@ -25,12 +25,13 @@ from ._high_water_mark import HighWaterMark
 from ._http import Transport
 from ._kept_key import KeptKey
 from ._loan_files import Codes, LoanFiles, product_prefix
-from ._login import call_api
+from ._login import CALL_SECONDS, call_api
 from ._machine import identify, prefix
 from ._messages import HeldLoan
 from ._permit import HeldPermit, Permit
 from ._permit_files import PermitFiles
 from ._product_file import read_scope
+from ._protocol import PASS_OVER_SECONDS
 from ._root_file import Root, read_roots
 from ._settings import Urls, find_key, read_license, read_servers, read_state_dir, shown, unless_trial
 from ._system_files import require_administrator, system_directory
@@ -250,9 +251,9 @@ class Borrowing:
         servers = read_servers(url, scope.env)
         with contextlib.closing(Transport(servers, Authorities(ca_file, scope.env, scope.ca))) as transport:
             errors = []
-            for index in range(len(servers)):
+            for index, timeout in transport.choice.round(CALL_SECONDS, PASS_OVER_SECONDS):
                 try:
-                    call_api(transport, index, "POST", "/api/v1/licenses/return", {"return_code": code})
+                    call_api(transport, index, "POST", "/api/v1/licenses/return", {"return_code": code}, timeout)
                     return True
                 except UsherError as error:
                     if error.code == "SESSION_NOT_FOUND":

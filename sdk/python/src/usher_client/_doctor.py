@@ -41,7 +41,6 @@ from ._permit_calls import PermitCalls
 from ._permit_files import PermitFiles
 from ._problems import for_user, from_problem
 from ._product_file import Scope, read_scope
-from ._protocol import Pace
 from ._proxies import proxy_for, unused_setting
 from ._root_file import Root, read_roots
 from ._settings import (
@@ -231,7 +230,7 @@ def _findings(options: Options, scope: Scope, found: _Found) -> Iterator[Finding
         if working and found.key:
             yield _license(transport, working[0], options, found.key)
         if working and verifier is not None:
-            calls = PermitCalls(transport, Pace(len(found.servers), options.timeout), verifier, SystemClock())
+            calls = PermitCalls(transport, options.timeout, verifier, SystemClock())
             yield from at_server(calls, found.permit, found.key)
     finally:
         transport.close()

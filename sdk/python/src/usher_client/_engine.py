@@ -113,7 +113,7 @@ class Engine:
         self._new_meters = new_meters
         self._other_holds = other_holds
         self._meters: Optional[Meters] = None
-        self._is_polling = False
+        self._is_interruptible = False
         self._announced = State.IDLE
         self._announced_terms: object = None
         self._refreshes: List[Future[Optional[UsherError]]] = []
@@ -179,7 +179,7 @@ class Engine:
                 self._meters.close(budget)
             if self._release_budget is None:
                 self._release_budget = budget
-            if self._is_polling:
+            if self._is_interruptible:
                 self._exchange.interrupt()
             self._wake.notify_all()
         self._ended.add_done_callback(lambda _: self.close())
@@ -230,9 +230,7 @@ class Engine:
         """Wait for a requested release. If the timeout expires before the release was sent, cancel the release."""
         if threading.current_thread() is self.thread:
             return Ending.UNKNOWN
-        began = time.monotonic()
-        if self._finish_meters():
-            budget = max(budget - (time.monotonic() - began), budget / 2)
+        budget = self._after_meters(budget)
         if self._close_seconds is not None:
             with contextlib.suppress(FutureTimeout):
                 self._ended.result(
@@ -248,6 +246,11 @@ class Engine:
                 self._abandoned = True
                 self._wake.notify_all()
             return ending
+
+    def _after_meters(self, budget: float) -> float:
+        """Wait for the last reports, and return what is left of a release's time."""
+        began = time.monotonic()
+        return max(budget - (time.monotonic() - began), budget / 2) if self._finish_meters() else budget
 
     def _finish_meters(self) -> bool:
         """During a release, wait for the last reports of the meters. Return whether there are meters."""
@@ -369,6 +372,7 @@ class Engine:
             self._do(Announce(StateChange(self._announced, state, reason)))
 
     def _hold_session(self) -> None:
+        self.protocol.follow(self._exchange.choice.current)
         actions, refreshes = self.protocol.start(self._clock.now(), self._kept), 0
         if not self.started.done():
             self._instead = None
@@ -383,15 +387,13 @@ class Engine:
                 return
             if self.protocol.call_in(self._clock.now()) > KEEP_CONNECTION_SECONDS and not self._must_release():
                 self._exchange.close()
+            if self._must_release():
+                actions, refreshes = self._begin_release(), 0
+                continue
             with self._wake:
-                now, refreshes = self._clock.now(), 0
-                wait = self.protocol.wake_in(now)
-                if self._must_release():
-                    self._releasing = True
-                    actions = self.protocol.release(now, self._release_budget or 0.0)
-                    continue
+                wait = self.protocol.wake_in(self._clock.now())
                 longest = TAKE_OVER_SECONDS if self._store.is_shared else 3600.0
-                if not self._refreshes:
+                if not self._refreshes and not self._must_release():
                     self._clock.wait(self._wake, longest if wait is None else min(wait, longest))
                 refreshes = len(self._refreshes)
             if self._store.is_shared:
@@ -400,7 +402,15 @@ class Engine:
             self._watch_clock()
             if refreshes:
                 self.protocol.hurry(now)
+            self.protocol.follow(self._exchange.choice.current)
             actions = [] if self._must_release() else self.protocol.woke(now)
+
+    def _begin_release(self) -> List[Action]:
+        """The reports come first: they need the session, and may find that the current server is silent."""
+        self._releasing = True
+        budget = self._after_meters(self._release_budget or 0.0)
+        self.protocol.follow(self._exchange.choice.current)
+        return self.protocol.release(self._clock.now(), budget)
 
     def _must_release(self) -> bool:
         return self._release_budget is not None and not self._releasing
@@ -425,10 +435,7 @@ class Engine:
                 pending.extend(self._send(action.call))
 
     def _send(self, call: Call) -> List[Action]:
-        may_send = {Kind.RELEASE: self._gate.ask, Kind.WAIT: self._may_poll}.get(call.kind, _always)
-        if call.kind is Kind.RELEASE:
-            # A report needs the session to open a hold, or to refill the offline amount.
-            self._finish_meters()
+        may_send = {Kind.RELEASE: self._gate.ask, Kind.ACQUIRE: _always}.get(call.kind, self._until_release)
         sent = self._clock.now()
         if call.kind is Kind.RELEASE and self._token_stays:
             # Do not send the release (invariant ForgetBeforeRelease). Otherwise the seat would be free while its token
@@ -438,19 +445,21 @@ class Engine:
         has_spare = not self.started.done() and (self.protocol.can_start_offline(sent) or self._checks.has_spare)
         outcome = self._exchange.make(call, may_send, has_spare=has_spare)
         with self._wake:
-            self._is_polling = False
+            self._is_interruptible = False
         log.debug("%s at server %d: %s", call.kind.value, call.url, type(outcome).__name__)
+        if call.kind is Kind.HEARTBEAT and isinstance(outcome, Missed) and self._must_release():
+            return []
         if isinstance(outcome, Permitted):
             self._checks.accept(outcome.permit, sent, is_start=not self.started.done())
             self._store.forget()
             return []
         return self.protocol.answered(call, sent, self._clock.now(), outcome)
 
-    def _may_poll(self) -> bool:
-        """Called just before a poll is sent. From then on, a release interrupts it."""
+    def _until_release(self) -> bool:
+        """Called just before a poll or a heartbeat is sent. From then on, a release interrupts it."""
         with self._wake:
-            self._is_polling = not self.is_ending
-            return self._is_polling
+            self._is_interruptible = not self.is_ending
+            return self._is_interruptible
 
     def _check(self, loan: HeldLoan) -> List[Action]:
         is_held = self._loans is not None and self._loans.keep(loan)

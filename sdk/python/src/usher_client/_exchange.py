@@ -77,6 +77,7 @@ class Exchange:
 
     def __init__(self, transport: Transport, identity: Identity, verifier: Verifier, clock: Clock) -> None:
         """Keep what every call needs."""
+        self.choice = transport.choice
         self._transport = transport
         self._identity = identity
         self._verifier = verifier

@@ -25,6 +25,7 @@ from ._network import http, load, ssl
 from ._problems import web_address
 from ._proxies import Proxy, proxy_for, unused_setting
 from ._receiver import Receiver
+from ._server_choice import ServerChoice
 from ._tls import Authorities
 from ._version import __version__
 
@@ -73,9 +74,15 @@ class Transport:
     """Makes HTTP calls to a list of servers. Used by one thread only."""
 
     def __init__(
-        self, servers: Sequence[Server], authorities: Authorities, hardware_hash: Optional[str] = None
+        self,
+        servers: Sequence[Server],
+        authorities: Authorities,
+        hardware_hash: Optional[str] = None,
+        choice: Optional[ServerChoice] = None,
     ) -> None:
         """Connections are opened on first use. `authorities` verify the servers with an https URL."""
+        self.choice = choice or ServerChoice(len(servers))
+        """Every call updates it. The transports of a seat share one."""
         self._servers = list(servers)
         self._authorities = authorities
         self._hardware_hash = hardware_hash
@@ -125,10 +132,12 @@ class Transport:
             if response.status in _REDIRECTS and response.location:
                 raise CallFailed(_redirected(server, path, response), maybe_sent=True)
         except CallFailed as failed:
+            self.choice.missed(index)
             if isinstance(failed.error, ConnectionFailed) and not failed.error.retryable:
                 self._hopeless.add(index)
                 failed.error.retryable = len(self._hopeless) < len(self._servers)
             raise
+        (self.choice.answered if response.status < 500 else self.choice.missed)(index)
         if not server.path or response.status != 404 or _code(response) != "INVALID_REQUEST":
             return response
         self._servers[index] = replace(server, path=server.path.rpartition("/")[0])

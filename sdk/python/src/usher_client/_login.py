@@ -36,6 +36,7 @@ from ._log import log
 from ._logins import store_login
 from ._problems import from_problem
 from ._product_file import read_scope
+from ._protocol import PASS_OVER_SECONDS
 from ._settings import Urls, read_servers, read_state_dir
 from ._tls import Authorities
 
@@ -109,7 +110,7 @@ def login(
             if answer is not None:
                 threading.Thread(target=listener.ask, args=(answer,), name="usher-login", daemon=True).start()
             code = listener.wait(timeout)
-        made = _redeem(transport, len(servers), {"code": code, "verifier": listener.verifier})
+        made = _redeem(transport, {"code": code, "verifier": listener.verifier})
     finally:
         transport.close()
     try:
@@ -245,24 +246,24 @@ def short_code(challenge: str) -> str:
 def _first_that_answers(transport: Transport, servers: Sequence[Server]) -> Server:
     """Return a server that works, so that the user is not sent to one that does not."""
     failure: UsherError = unreached("No server has answered.")
-    for index, server in enumerate(servers):
+    for index, timeout in transport.choice.round(CALL_SECONDS, PASS_OVER_SECONDS):
         try:
-            call_api(transport, index, "GET", "/api/v1/branding", None)
+            call_api(transport, index, "GET", "/api/v1/branding", None, timeout)
         except UsherError as error:
             failure = most_telling([failure], error)
         else:
-            return server
+            return servers[index]
     raise failure
 
 
-def _redeem(transport: Transport, servers: int, body: Mapping[str, str]) -> Mapping[str, Any]:
+def _redeem(transport: Transport, body: Mapping[str, str]) -> Mapping[str, Any]:
     """Exchange the code for a token at any server. If the servers are busy, wait as long as the code is valid."""
     give_up = time.monotonic() + CODE_SECONDS
     while True:
         wait = 1.0
-        for index in range(servers):
+        for index, timeout in transport.choice.round(CALL_SECONDS):
             try:
-                return call_api(transport, index, "POST", "/api/v1/user-tokens", body)
+                return call_api(transport, index, "POST", "/api/v1/user-tokens", body, timeout)
             except UsherError as error:
                 wait = max(wait, error.retry_after or 0.0)
                 if not error.retryable or time.monotonic() + wait > give_up:
@@ -271,12 +272,12 @@ def _redeem(transport: Transport, servers: int, body: Mapping[str, str]) -> Mapp
 
 
 def call_api(
-    transport: Transport, index: int, method: str, path: str, body: Optional[Mapping[str, str]]
+    transport: Transport, index: int, method: str, path: str, body: Optional[Mapping[str, str]], timeout: float
 ) -> Mapping[str, Any]:
     """Make one call. Return its JSON answer, or raise its problem."""
     sent = None if body is None else json.dumps(body).encode("utf-8")
     try:
-        response = transport.call(index, method, path, sent, CALL_SECONDS)
+        response = transport.call(index, method, path, sent, timeout)
     except CallFailed as failed:
         raise failed.error from failed
     try:

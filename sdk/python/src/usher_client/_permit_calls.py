@@ -13,7 +13,7 @@ from ._exchange import read_answer
 from ._high_water_mark import HighWaterMark
 from ._http import CallFailed, Transport
 from ._permit import HeldPermit, Permit, new_nonce
-from ._protocol import PASS_OVER_SECONDS, Pace
+from ._protocol import PASS_OVER_SECONDS
 
 _Result = TypeVar("_Result")
 
@@ -21,12 +21,11 @@ _Result = TypeVar("_Result")
 class PermitCalls:
     """Each call raises a server's refusal, or else the most informative error. Used by one thread only."""
 
-    def __init__(self, transport: Transport, pace: Pace, verifier: Verifier, clock: Clock) -> None:
+    def __init__(self, transport: Transport, timeout: float, verifier: Verifier, clock: Clock) -> None:
         self._transport = transport
-        self._pace = pace
+        self._timeout = timeout
         self._verifier = verifier
         self._clock = clock
-        self._first = 0
 
     def check(
         self, held: HeldPermit, client: Mapping[str, str], *, is_awaited: bool, has_spare: bool = False
@@ -82,37 +81,41 @@ class PermitCalls:
         is_awaited: bool = True,
         has_spare: bool = False,
     ) -> _Result:
-        left = [(self._first + step) % self._pace.urls for step in range(self._pace.urls)]
+        brief = min(self._timeout, PASS_OVER_SECONDS) if is_awaited else self._timeout
         errors: List[UsherError] = []
         try:
-            while True:
-                self._first, sent = left.pop(0), self._clock.now()
-                is_brief = is_awaited and (left or has_spare)
-                timeout = min(self._pace.timeout, PASS_OVER_SECONDS) if is_brief else self._pace.timeout
+            for server, timeout in self._transport.choice.round(brief if has_spare else self._timeout, brief):
+                sent = self._clock.now()
                 try:
-                    return read(self._call(call, body, headers, timeout, has_spare=has_spare), sent)
+                    return read(self._call(server, call, body, headers, timeout, has_spare=has_spare), sent)
                 except UsherError as error:
                     if isinstance(error, Refused):
                         raise
                     errors.append(error)
-                if not left:
-                    raise most_telling(errors, errors[-1])
+            raise most_telling(errors, errors[-1])
         finally:
             # Close the connections, because the next call is hours away.
             self._transport.close()
 
     def _call(
-        self, call: str, body: Mapping[str, object], headers: Mapping[str, str], timeout: float, *, has_spare: bool
+        self,
+        server: int,
+        call: str,
+        body: Mapping[str, object],
+        headers: Mapping[str, str],
+        timeout: float,
+        *,
+        has_spare: bool,
     ) -> Mapping[str, Any]:
         path = f"/api/v1/activations/{call}"
         try:
             response = self._transport.call(
-                self._first, "POST", path, json.dumps(body).encode(), timeout, None, headers, has_spare=has_spare
+                server, "POST", path, json.dumps(body).encode(), timeout, None, headers, has_spare=has_spare
             )
         except CallFailed as failed:
             raise failed.error from failed
         try:
-            return read_answer(self._transport.server(self._first), response)
+            return read_answer(self._transport.server(server), response)
         except TokenInvalid as error:
             # These calls send no user token, so TOKEN_INVALID refers to the permit.
             raise Refused(

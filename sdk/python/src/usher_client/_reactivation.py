@@ -9,25 +9,24 @@ from ._errors import Refused, most_telling
 from ._exchange import Exchange
 from ._messages import Call, Denied, Granted, Kind, Missed, Permitted
 from ._permit import Permit
-from ._protocol import Pace
 
 
 class Reactivation:
     """Acquires again with the key that the seat started with. Used by one thread only."""
 
-    def __init__(self, exchange: Exchange, pace: Pace, clock: Clock, new_id: Callable[[], str]) -> None:
+    def __init__(self, exchange: Exchange, timeout: float, clock: Clock, new_id: Callable[[], str]) -> None:
         """`exchange` must not send `Usher-Replace`: only a person may take the seat of another machine."""
         self._exchange = exchange
-        self._pace = pace
+        self._timeout = timeout
         self._clock = clock
         self._new_id = new_id
 
     def acquire(self) -> Tuple[Permit, Reading]:
         """Try each server once. Return the permit and the time of its request, or raise the most informative error."""
-        request_id, timeout = self._new_id(), self._pace.timeout
+        request_id = self._new_id()
         errors = []
         try:
-            for url in range(self._pace.urls):
+            for url, timeout in self._exchange.choice.round(self._timeout):
                 sent = self._clock.now()
                 outcome = self._exchange.make(Call(Kind.ACQUIRE, url, timeout, request_id), lambda: True)
                 if isinstance(outcome, Permitted):

@@ -21,7 +21,6 @@ from ._engine import Engine, new_request_id
 from ._errors import ConfigurationError, SeatLost, UsherError
 from ._exchange import Exchange, Identity
 from ._futures import result_of
-from ._http import Transport
 from ._loan_files import LoanFiles
 from ._log import log, redacted
 from ._messages import Ending, Kept
@@ -189,8 +188,7 @@ class _Seat(Terms):
 
     def _permit_calls(self) -> PermitCalls:
         settings = self._settings
-        transport = Transport(settings.servers, settings.authorities, settings.machine.hardware_hash)
-        return PermitCalls(transport, Pace(len(settings.servers), settings.timeout), settings.verifier, self._clock)
+        return PermitCalls(settings.transport(), settings.timeout, settings.verifier, self._clock)
 
     # Starting and stopping the engine.
 
@@ -303,11 +301,11 @@ class _Seat(Terms):
             has_unusable=usable is not record or (loans is not None and loans.has_unusable),
             other_loan=None if loans is None else loans.other_loan,
         )
-        transport = Transport(settings.servers, settings.authorities, settings.machine.hardware_hash)
+        transport = settings.transport()
         files, calls = settings.permit_files(), self._permit_calls()
         headers = {name: value for name, value in identity.headers.items() if name != "Usher-Replace"}
         again = Exchange(transport, replace(identity, headers=headers), verifier, self._clock)
-        reactivation = Reactivation(again, pace, self._clock, new_request_id)
+        reactivation = Reactivation(again, settings.timeout, self._clock, new_request_id)
         return Engine(
             Protocol(pace, chance=chance(), new_id=new_request_id),
             Exchange(transport, identity, verifier, self._clock),

@@ -25,6 +25,7 @@ from ._files import why_locked_out
 from ._fingerprint import Fingerprint, Grade
 from ._frozen import frozen
 from ._holder import name_earlier_container
+from ._http import Transport
 from ._kept_key import KeptKey, StoredKey
 from ._keys import Choice, Keys
 from ._loan_files import product_prefix
@@ -33,6 +34,7 @@ from ._machine import License, Machine, identify
 from ._permit_files import PermitFiles
 from ._product_file import Scope, read_scope
 from ._root_file import read_roots
+from ._server_choice import ServerChoice
 from ._store import default_directory
 from ._system_files import system_directory
 from ._tls import Authorities
@@ -67,6 +69,7 @@ class Settings:
 
     license: License
     servers: Tuple[Server, ...]
+    server_choice: ServerChoice
     roots: Roots
     machine: Machine
     instance: Optional[str]
@@ -115,6 +118,10 @@ class Settings:
             "Usher-Project": quote(self.project, safe=""),
         }
         return {name: value for name, value in stated.items() if value}
+
+    def transport(self) -> Transport:
+        """Return a new transport, for one thread."""
+        return Transport(self.servers, self.authorities, self.machine.hardware_hash, self.server_choice)
 
     def permit_files(self) -> PermitFiles:
         """Return the files of this machine's permits."""
@@ -268,6 +275,7 @@ def _read(given: Mapping[str, Any], scope: Scope) -> Settings:
     return Settings(
         license=license_,
         servers=servers,
+        server_choice=ServerChoice(len(servers)),
         roots=roots,
         machine=machine,
         instance=license_.instance or None,

@@ -8,8 +8,7 @@ use ureq_proto::http::Method;
 use super::balance::Answer;
 use super::hold::Call;
 use crate::error::Error;
-use crate::net::{Sending, Transport};
-use crate::protocol::PASS_OVER_SECONDS;
+use crate::net::{Sending, Transport, attempt_timeout};
 
 /// Sends a call to one server, and reads its answer.
 pub(super) fn attempt(
@@ -25,8 +24,8 @@ pub(super) fn attempt(
         Call::Open { .. } => "/api/v1/meters/open",
         Call::Read {} => "/api/v1/meters/read",
     };
-    let timeout = timeout.min(if has_others { PASS_OVER_SECONDS } else { timeout });
-    let sending = Sending::new(Method::POST, path, Some(body), Duration::from_secs_f64(timeout));
+    let timeout = attempt_timeout(Duration::from_secs_f64(timeout), has_others);
+    let sending = Sending::new(Method::POST, path, Some(body), timeout);
     let body = transport.ask(index, &sending)?;
     let server = &transport.servers[index];
     Answer::read(call, &body).ok_or_else(|| Error::connection(format!("The answer of {server} is not one of usher.")))

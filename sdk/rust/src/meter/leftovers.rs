@@ -66,7 +66,8 @@ impl Leftovers<'_> {
                 if let (Call::Open { .. }, Some(permit)) = (&call, permit) {
                     (body["permit"], body["meter"]) = (permit.text.as_str().into(), name.into());
                 }
-                attempt(transport, index, has_others, &call, &body, left.as_secs_f64())
+                let timeout = if has_others { left / 2 } else { left };
+                attempt(transport, index, has_others, &call, &body, timeout.as_secs_f64())
             });
             if let Call::Report(report) = &call {
                 if slot.hold.answered(report, answer.as_ref().map(|it| it.grant), 0.0) == Verdict::Unknown {

@@ -17,7 +17,7 @@ mod simulation;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, mpsc};
-use std::thread::{Builder, JoinHandle};
+use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use self::account::{Account, SlotId, Take, Taken, Waiter};
@@ -35,7 +35,6 @@ use crate::progress::{Progress, Shared};
 use crate::protocol::{SignedTerms, Standing};
 use crate::seat::Seat;
 use crate::settings::Settings;
-use crate::system;
 use crate::warnings::Warnings;
 
 /// The meters of one seat.
@@ -61,6 +60,10 @@ struct State {
     named: BTreeSet<(String, u64)>,
     stage: Stage,
     thread: Option<JoinHandle<()>>,
+    /// The server of the attempt in progress.
+    calling: Option<usize>,
+    /// Whether no attempt has ended since the release began.
+    is_stalled: bool,
     /// When the waiting thread wakes at the latest.
     wakes_at: f64,
     /// The meter of the last round.
@@ -273,16 +276,16 @@ impl Meters {
                 } else {
                     Stage::Ended
                 };
+                state.is_stalled = true;
                 state
                     .accounts
                     .values_mut()
                     .for_each(|account| account.finish(keeps_offline, now));
             }
             self.changed.notify_all();
-            let waited = self
-                .changed
-                .wait_timeout_while(state, timeout, |state| state.stage != Stage::Ended);
-            let mut state = waited.unwrap_or_else(PoisonError::into_inner).0;
+            let mut state = self.wait_for_end(state, timeout / 2);
+            self.pass_over(&mut state);
+            let mut state = self.wait_for_end(state, timeout / 2);
             // Do not join a thread that still waits for the network.
             let has_ended = state.stage == Stage::Ended;
             let thread = state.thread.take().filter(|_| has_ended);
@@ -299,6 +302,11 @@ impl Meters {
                     .wait_until(timeout.saturating_sub(begun.elapsed()), is_right),
             );
         });
+    }
+
+    fn wait_for_end<'a>(&self, state: MutexGuard<'a, State>, timeout: Duration) -> MutexGuard<'a, State> {
+        let waited = (self.changed).wait_timeout_while(state, timeout, |state| state.stage != Stage::Ended);
+        waited.unwrap_or_else(PoisonError::into_inner).0
     }
 
     /// In a forked child: closes its copies of the locks, which the parent keeps.
@@ -372,12 +380,7 @@ impl Meters {
             return Err(Error::released());
         }
         if state.thread.is_none() {
-            let (meters, transport) = (self.clone(), self.settings.transport()?);
-            let thread = system::spawn(Builder::new().name("usher-meters".to_owned()), move || {
-                meters.run(transport);
-            });
-            let failed = |error| Error::configuration(format!("No thread can be started: {error}."));
-            state.thread = Some(thread.map_err(failed)?);
+            state.thread = Some(self.spawn(self.settings.transport()?)?);
         }
         let new = || {
             let boot_id = &self.shared.clock.now().boot_id;

@@ -1,23 +1,55 @@
 //! The thread that makes all calls of a seat's meters, one at a time. It starts when the first meter is used.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::PoisonError;
+use std::sync::{Arc, PoisonError};
+use std::thread::{self, Builder, JoinHandle};
 
 use serde_json::{Value, json};
 
 use super::calls::attempt;
 use super::hold::Call;
-use super::{Meters, Stage, errors};
+use super::{Meters, Stage, State, errors};
 use crate::allowance::BORROWED;
 use crate::error::Error;
 use crate::net::Transport;
+use crate::system;
 
 /// A call of the application that began during a missed round gets its own round, unless it has waited this long.
 const PATIENCE_SECONDS: f64 = 1.0;
 
+impl State {
+    /// Whether this thread still makes the calls. After `pass_over`, the old thread must change nothing.
+    fn is_reporter(&self) -> bool {
+        (self.thread.as_ref()).is_some_and(|it| it.thread().id() == thread::current().id())
+    }
+}
+
 impl Meters {
+    /// Starts the thread. The caller stores the handle before it unlocks the state.
+    pub(super) fn spawn(self: &Arc<Self>, transport: Transport) -> Result<JoinHandle<()>, Error> {
+        let meters = self.clone();
+        let thread = system::spawn(Builder::new().name("usher-meters".to_owned()), move || {
+            meters.run(transport);
+        });
+        thread.map_err(|error| Error::configuration(format!("No thread can be started: {error}.")))
+    }
+
+    /// Halfway through a release: if the server is silent, continues at the next one. A new thread does that, because a
+    /// lookup or a handshake cannot be interrupted.
+    pub(super) fn pass_over(self: &Arc<Self>, state: &mut State) {
+        if std::mem::take(&mut state.is_stalled)
+            && state.stage == Stage::Releasing
+            && let Some(index) = state.calling
+            && let Ok(transport) = self.settings.transport()
+            && transport.servers.len() > 1
+        {
+            transport.choice.missed(index, transport.servers.len());
+            state.thread = self.spawn(transport).ok().or(state.thread.take());
+        }
+    }
+
     /// The body of the thread. After a panic, no call waits and nothing more is spent.
-    pub(super) fn run(&self, mut transport: Transport) {
+    fn run(&self, mut transport: Transport) {
         let work = || {
             while let Some(name) = self.next_due(&mut transport) {
                 self.round(&name, &mut transport);
@@ -25,14 +57,17 @@ impl Meters {
         };
         let _ = catch_unwind(AssertUnwindSafe(|| self.warnings.collect(work)));
         drop(transport);
-        self.state().end();
+        let mut state = self.state();
+        if state.is_reporter() {
+            state.end();
+        }
         self.changed.notify_all();
     }
 
     /// Waits until a meter needs a call. Returns `None` when a release has nothing more to report.
     fn next_due(&self, transport: &mut Transport) -> Option<String> {
         let (mut state, idle_since) = (self.state(), self.now());
-        loop {
+        while state.is_reporter() {
             let (now, is_releasing) = (self.now(), state.stage != Stage::Open);
             let syncs = state.accounts.values_mut().map(|account| account.sync(now));
             let sync_at = syncs.fold(f64::INFINITY, f64::min);
@@ -59,6 +94,7 @@ impl Meters {
                 .0;
             state.wakes_at = f64::NEG_INFINITY;
         }
+        None
     }
 
     /// Asks each server once, until one answers.
@@ -68,6 +104,12 @@ impl Meters {
             let (slot, call, sent) = {
                 let mut state = self.state();
                 let (now, is_releasing) = (self.now(), state.stage != Stage::Open);
+                if !state.is_reporter() {
+                    return Err(Error::released());
+                }
+                // An earlier attempt of this round has ended.
+                state.is_stalled &= last.is_none();
+                state.calling = Some(index);
                 let account = state.accounts.get_mut(name).ok_or_else(Error::released)?;
                 let (slot, call) = account.call(is_releasing, now);
                 (slot, call, now)
@@ -77,6 +119,10 @@ impl Meters {
             attempt(transport, index, has_others, call, &body, self.timeout)
         });
         let mut state = self.state();
+        if !state.is_reporter() {
+            return;
+        }
+        (state.calling, state.is_stalled) = (None, false);
         let now = self.now();
         match (answer, last, state.accounts.get_mut(name)) {
             (Err(error), ..) if !error.is_refusal() => {

@@ -4,6 +4,7 @@
 //! Redirects are not followed, so that a license key is sent only to the configured address.
 
 mod checks;
+mod choice;
 mod connection;
 mod dial;
 mod proxy;
@@ -18,6 +19,7 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 use ureq_proto::http::{Method, Request};
 
+pub(crate) use self::choice::ServerChoice;
 use self::connection::Connection;
 pub(crate) use self::connection::Response;
 use self::dial::{Dial, Failure, Late};
@@ -25,7 +27,7 @@ pub(crate) use self::proxy::Route;
 pub(crate) use self::server::Server;
 use self::tls::Tls;
 use crate::error::{Error, is_web_address};
-use crate::protocol::Missed;
+use crate::protocol::{Missed, PASS_OVER_SECONDS};
 use crate::variables::Variables;
 
 pub(crate) const USER_AGENT: &str = concat!("usher-client-rust/", env!("CARGO_PKG_VERSION"));
@@ -64,8 +66,8 @@ pub(crate) struct Transport {
     /// Whether the application is waiting, but could start from a stored token or permit instead. Only then does a
     /// timeout include the DNS lookup and the system's certificate check.
     pub(crate) has_spare: bool,
-    /// The server with which a `round` begins.
-    first: usize,
+    /// Every call updates it. The transports of a seat share one.
+    pub(crate) choice: ServerChoice,
     kept: Vec<Option<Connection>>,
     late: Vec<Late>,
     env: Variables,
@@ -80,7 +82,7 @@ impl Transport {
             servers,
             hardware_hash: None,
             has_spare: false,
-            first: 0,
+            choice: ServerChoice::default(),
             tls: Tls::new(ca_file, ca, &env),
             env,
         }
@@ -92,6 +94,17 @@ impl Transport {
             self.kept.fill_with(|| None);
             self.late.fill_with(Late::default);
         }
+    }
+
+    /// The server with which a round begins.
+    pub(crate) fn current(&self) -> usize {
+        self.choice.current(self.servers.len())
+    }
+
+    /// The servers of a round, in order.
+    pub(crate) fn order(&self) -> impl Iterator<Item = usize> + use<> {
+        let first = self.current();
+        (first..self.servers.len()).chain(0..first)
     }
 
     /// The index of the server with this URL.
@@ -115,7 +128,12 @@ impl Transport {
     pub(crate) fn call(&mut self, index: usize, sending: &Sending<'_>) -> Result<Response, Missed> {
         let mut deadline = Instant::now() + sending.timeout;
         loop {
-            let response = self.call_once(index, sending, &mut deadline)?;
+            let response = self.call_once(index, sending, &mut deadline);
+            match &response {
+                Ok(response) if response.status < 500 => self.choice.answered(index),
+                _ => self.choice.missed(index, self.servers.len()),
+            }
+            let response = response?;
             let is_missing = response.status == 404 && response.json["code"] == "INVALID_REQUEST";
             match self.servers[index].path.rfind('/') {
                 Some(last) if is_missing => self.servers[index].path.truncate(last),
@@ -133,23 +151,18 @@ impl Transport {
         Err(response.problem().unwrap_or_else(|| self.foreign(index, &response)))
     }
 
-    /// Calls `ask` for each server until it succeeds or is refused, beginning with the server that answered last. The last
-    /// argument of `ask` says whether other servers remain.
+    /// Calls `ask` for each server until it succeeds or is refused. The last argument of `ask` says whether other
+    /// servers remain.
     pub(crate) fn round<T>(
         &mut self,
         mut ask: impl FnMut(&mut Self, usize, bool) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let (mut others, mut errors) = (self.servers.len(), Vec::new());
+        let (first, count, mut errors) = (self.current(), self.servers.len(), Vec::new());
         loop {
-            others = others.saturating_sub(1);
-            match ask(self, self.first, others > 0) {
-                Err(error) if !error.is_refusal() => {
-                    self.first = (self.first + 1) % self.servers.len();
-                    if others == 0 {
-                        return Err(error.most_telling(&errors));
-                    }
-                    errors.push(error);
-                }
+            let has_others = errors.len() + 1 < count;
+            match ask(self, (first + errors.len()) % count, has_others) {
+                Err(error) if !error.is_refusal() && has_others => errors.push(error),
+                Err(error) if !error.is_refusal() => return Err(error.most_telling(&errors)),
                 answer => return answer,
             }
         }
@@ -277,6 +290,15 @@ impl Transport {
         } else {
             failed
         }
+    }
+}
+
+/// The timeout of one attempt, which is short while other servers remain.
+pub(crate) fn attempt_timeout(timeout: Duration, has_others: bool) -> Duration {
+    if has_others {
+        timeout.min(Duration::from_secs_f64(PASS_OVER_SECONDS))
+    } else {
+        timeout
     }
 }
 

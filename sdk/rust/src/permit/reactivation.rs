@@ -25,7 +25,7 @@ pub(super) fn acquire(exchange: &mut Exchange, shared: &Shared, timeout: f64) ->
         progress.may_check()
     };
     let mut failure = Error::unreached("The call was cancelled before it was sent.");
-    for url in (0..exchange.transport.servers.len()).take_while(|_| shared.progress().may_check()) {
+    for url in exchange.transport.order().take_while(|_| shared.progress().may_check()) {
         let call = |request| Call { request, url, timeout };
         let sent = shared.clock.now();
         match exchange.make(&call(request.clone()), &may_send) {

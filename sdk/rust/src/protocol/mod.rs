@@ -117,6 +117,11 @@ impl Protocol {
         self.announced
     }
 
+    /// Learns the seat's current server, which other calls change too. It precedes `start`, `woke` and `release`.
+    pub(crate) fn follow(&mut self, url: usize) {
+        self.rounds.follow(url);
+    }
+
     /// The application requests a seat.
     pub(crate) fn start(&mut self, now: &Reading, kept: Kept) -> Vec<Action> {
         let loan = kept.loan.clone().filter(|loan| loan.token.life_left(now) > 0.0);
@@ -134,7 +139,6 @@ impl Protocol {
 
     /// A call has ended; `sent` is the clocks' reading from just before it.
     pub(crate) fn answered(&mut self, call: &Call, sent: &Reading, now: &Reading, outcome: Outcome) -> Vec<Action> {
-        self.rounds.answered();
         match outcome {
             Outcome::Missed(missed) => self.missed(call, sent, now, missed),
             Outcome::Done => self.leave(true, false),
@@ -243,7 +247,6 @@ impl Protocol {
             self.leave(false, false);
             return self.take_actions();
         }
-        self.rounds.leave_untried_leader();
         self.rounds.restart();
         self.give_up = now.boot + budget;
         self.maybe_sent = false;

@@ -1,5 +1,5 @@
-//! Chooses the server to call. A round asks every server once, starting with the last to answer or the leader that it
-//! named.
+//! Chooses the server to call. A round asks every server once, starting with the seat's current server or the leader
+//! that a server named.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,8 +17,6 @@ pub(super) struct Rounds {
     /// How many rounds have failed in a row.
     pub(super) failed: u32,
     leader: Option<usize>,
-    /// The server that named the leader. Set only until the first heartbeat to the leader is answered.
-    named_by: Option<usize>,
     avoided: BTreeMap<usize, u32>,
     tried: BTreeSet<usize>,
     /// For each server that sent `retry_after`, the time on the boot clock until which it must not be called.
@@ -48,10 +46,6 @@ impl Rounds {
         self.failed = 0;
     }
 
-    pub(super) fn answered(&mut self) {
-        self.named_by = None;
-    }
-
     pub(super) fn granted(&mut self, leader: Option<usize>) {
         self.restart();
         self.leader = leader.filter(|leader| !self.avoided.contains_key(leader));
@@ -77,14 +71,16 @@ impl Rounds {
     /// calls.
     pub(super) fn choose(&mut self, may_try_leader: bool) -> usize {
         if let Some(leader) = self.leader.take().filter(|_| may_try_leader) {
-            self.named_by = Some(std::mem::replace(&mut self.url, leader));
+            self.url = leader;
         }
         self.url
     }
 
-    /// Switches back to the server that named the leader, if the leader has not answered yet.
-    pub(super) fn leave_untried_leader(&mut self) {
-        self.url = self.named_by.take().unwrap_or(self.url);
+    /// Makes the next call at this server, unless this round has tried it or it has sent `retry_after`.
+    pub(super) fn follow(&mut self, url: usize) {
+        if !self.tried.contains(&url) && !self.retry_at.contains_key(&url) {
+            self.url = url;
+        }
     }
 
     /// The servers that this round has not tried yet and that may be asked at `boot`, in order.

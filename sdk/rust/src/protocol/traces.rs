@@ -182,6 +182,9 @@ fn replay(trace: &Value) {
     let mut last: Option<(Action, Reading)> = None;
     for (at, step) in trace["steps"].as_array().unwrap().iter().enumerate() {
         let now = reading(&step["now"]);
+        if let Some(url) = index(&step["follow"]) {
+            protocol.follow(url);
+        }
         let mut actions = match (step.get("start"), step["release"].as_f64(), last.take()) {
             (Some(kept), ..) => {
                 let deleted = kept["deleted"].as_str().map(|why| match why {

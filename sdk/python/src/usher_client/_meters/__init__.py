@@ -27,7 +27,8 @@ class Meters:
         self._engine, self._settings, self._clock = engine, settings, clock
         self._guard = threading.RLock()
         self._all: Dict[Tuple[str, str], Meter] = {}
-        self._deadline = math.inf
+        # When the release passes over a silent server, and when it stops waiting for reports.
+        self._halfway = self._deadline = math.inf
         # Whether a release keeps the offline amounts for the next start.
         self.keeps_offline = True
 
@@ -55,12 +56,15 @@ class Meters:
     def close(self, budget: float) -> None:
         """Begin the release. The last reports get half of its time, because the seat must be released too."""
         with self._guard:
-            self._deadline = min(self._deadline, time.monotonic() + min(budget / 2, 3600))
+            now, seconds = time.monotonic(), min(budget / 2, 3600)
+            self._halfway, self._deadline = min(self._halfway, now + seconds / 2), min(self._deadline, now + seconds)
         for meter in self._all.values():
             meter.close(keeps_offline=self.keeps_offline)
 
     def finish(self) -> None:
         """After `close`, wait for the last reports, and unlock the files."""
+        for meter in self._all.values():
+            meter.pass_over(self._halfway)
         for meter in self._all.values():
             meter.finish(self._deadline)
 

@@ -8,7 +8,6 @@ from typing import Optional
 
 from .._backoff import chance
 from .._errors import Refused, UsherError
-from .._http import Transport
 from .._log import log
 from .._permit import Permit
 from .._protocol import PASS_OVER_SECONDS
@@ -33,8 +32,8 @@ def report_leftovers(
     The permit is needed only to open a hold for a total that has none.
     """
     seat = {} if permit is None else {"permit": permit.token}
-    deadline, servers = time.monotonic() + min(seconds, settings.timeout), list(range(len(settings.servers)))
-    transport = Transport(settings.servers, settings.authorities, settings.machine.hardware_hash)
+    deadline, transport = time.monotonic() + min(seconds, settings.timeout), settings.transport()
+    servers = transport.choice.round(settings.timeout, PASS_OVER_SECONDS)
 
     def close(name: str, file: HoldFile) -> None:
         hold, balance, stated = file.read(name, boot_id)
@@ -45,10 +44,11 @@ def report_leftovers(
             if call.kind != "report" and not seat:
                 return
             file.write(hold, balance, stated, None)
-            timeout = min(left, PASS_OVER_SECONDS) if servers[1:] else left
+            server, longest = servers[0]
+            timeout = min(longest, left / 2 if servers[1:] else left)
             kept = hold.offline if keeps_offline and hold.room and call.kind == "report" else 0
             try:
-                account.answered(call, send(transport, servers[0], call, seat, timeout, name), 0)
+                account.answered(call, send(transport, server, call, seat, timeout, name), 0)
                 if kept:
                     # The report has asked for no offline amount, so that the server does not refill it.
                     hold.offline = kept

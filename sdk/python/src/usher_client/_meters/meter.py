@@ -7,7 +7,7 @@ import math
 import os
 import threading
 import time
-from typing import Dict, List, Mapping, Optional, Protocol, Union
+from typing import Dict, List, Mapping, NamedTuple, Optional, Protocol, Tuple, Union
 
 from .._allowance import BORROWED
 from .._backoff import KEEP_CONNECTION_SECONDS, chance
@@ -45,6 +45,14 @@ class Engine(Protocol):
     def refresh_soon(self) -> None: ...
 
 
+class _Target(NamedTuple):
+    """Where an attempt goes, and how long it may take."""
+
+    transport: Transport
+    server: int
+    timeout: float
+
+
 class Meter:
     """The methods without an underscore may be called from any thread."""
 
@@ -54,7 +62,7 @@ class Meter:
         self._account = Account(name, chance(), takes_offline=not is_passing)
         self._engine, self._settings, self._clock = engine, settings, clock
         self._stem = f"{stem_of(license_id, settings.fingerprint.value)}-{name}"
-        self._transport = Transport(settings.servers, settings.authorities, settings.machine.hardware_hash)
+        self._transport = settings.transport()
         self._wake = threading.Condition()
         self._files: Dict[Hold, HoldFile] = {}
         self._thread: Optional[threading.Thread] = None
@@ -62,7 +70,10 @@ class Meter:
         self._was_contradicted = False
         self._last_seat: Optional[Mapping[str, str]] = None
         self._is_loaded = self._is_prepared = self._is_shut = False
-        self._server = 0
+        # The server of the attempt in progress.
+        self._calling: Optional[int] = None
+        # Whether no attempt has ended since the release began.
+        self._is_stalled = False
         self._called_at = -math.inf
         # Until when the thread sleeps.
         self._wakes_at = math.inf
@@ -187,9 +198,24 @@ class Meter:
         """Begin the release, without waiting for a server."""
         with self._wake:
             self._seat()
+            self._is_stalled |= not self._account.is_closing
             self._account.keeps_offline &= keeps_offline
             self._account.close(self._now(), SeatLost(_RELEASED))
             self._wake.notify_all()
+
+    def pass_over(self, halfway: float) -> None:
+        """After `close`, wait until `halfway` on the monotonic clock. If the server is silent, go on to the next one.
+
+        A new thread does that, because a lookup or a handshake cannot be interrupted.
+        """
+        with self._wake:
+            self._wake.wait_for(lambda: self._thread is None, max(halfway - time.monotonic(), 0))
+            if self._is_stalled and self._calling is not None and len(self._settings.servers) > 1:
+                self._settings.server_choice.missed(self._calling)
+                self._is_stalled = False
+                # Early releases of Python 3.12 start no thread at exit. The old thread then keeps waiting.
+                with contextlib.suppress(RuntimeError):
+                    self._thread, self._transport = self._new_thread(), self._settings.transport()
 
     def finish(self, deadline: float) -> None:
         """Wait for the last report until `deadline` on the monotonic clock. Then sync and unlock the files."""
@@ -256,12 +282,15 @@ class Meter:
         self._wakes_at = -math.inf
         self._wake.notify_all()
         if self._thread is None:
-            thread = threading.Thread(target=self._run, name="usher-meter", daemon=True)
             try:
-                thread.start()
-                self._thread = thread
+                self._thread = self._new_thread()
             except RuntimeError as error:
                 self._account.failed(ConnectionFailed(f"No thread can be started: {error}."), self._now())
+
+    def _new_thread(self) -> threading.Thread:
+        thread = threading.Thread(target=self._run, name="usher-meter", daemon=True)
+        thread.start()
+        return thread
 
     def _run(self) -> None:
         try:
@@ -275,10 +304,21 @@ class Meter:
 
     def _make_calls(self) -> None:
         missed: List[UsherError] = []
+        servers: List[Tuple[int, float]] = []
         while (call := self._next_call()) is not None:
-            outcome = self._attempt(call, is_last=len(missed) + 1 >= len(self._settings.servers))
             with self._wake:
+                if not missed:
+                    servers = self._settings.server_choice.round(self._settings.timeout, PASS_OVER_SECONDS)
+                server, timeout = servers[len(missed)]
+                transport, self._calling = self._transport, server
+            outcome = self._attempt(call, _Target(transport, server, timeout))
+            with self._wake:
+                if self._thread is not threading.current_thread():
+                    # The release has passed over this attempt, so its answer does not count (NewestAnswer).
+                    transport.close()
+                    return
                 now = self._called_at = self._now()
+                self._calling, self._is_stalled = None, False
                 if self._is_shut:
                     continue
                 if isinstance(outcome, Answer):
@@ -287,8 +327,7 @@ class Meter:
                     self._account.refused(call, outcome, now, balance_in(outcome, self._account.name))
                 else:
                     missed.append(outcome)
-                    self._server = (self._server + 1) % len(self._settings.servers)
-                    if len(missed) < len(self._settings.servers):
+                    if len(missed) < len(servers):
                         continue
                     self._account.failed(most_telling(missed, outcome), now)
                 missed = []
@@ -326,10 +365,10 @@ class Meter:
             self._wake.notify_all()
             return None
 
-    def _attempt(self, call: Call, *, is_last: bool) -> Union[Answer, UsherError]:
+    def _attempt(self, call: Call, target: _Target) -> Union[Answer, UsherError]:
         """Send a call. If the seat has ended unnoticed, refresh it, and send the call again."""
         seat = self._seat()
-        outcome = self._send(call, seat, is_last=is_last)
+        outcome = self._send(call, seat, target)
         if (
             call.kind == "report"
             or self._account.is_closing
@@ -337,15 +376,13 @@ class Meter:
         ):
             return outcome
         error = self._engine.refresh()
-        return error if error and self._seat() == seat else self._send(call, self._seat(), is_last=is_last)
+        return error if error and self._seat() == seat else self._send(call, self._seat(), target)
 
-    def _send(self, call: Call, seat: Optional[Mapping[str, str]], *, is_last: bool) -> Union[Answer, UsherError]:
+    def _send(self, call: Call, seat: Optional[Mapping[str, str]], target: _Target) -> Union[Answer, UsherError]:
         if seat is None:
             return ConnectionFailed(_ON_LOAN, remedy="Return the seat.")._for_user(f"{_ON_LOAN} Return the seat.")
-        is_awaited = bool(self._account.wishes) or self._account.is_closing
-        timeout = min(self._settings.timeout, PASS_OVER_SECONDS if is_awaited and not is_last else math.inf)
         try:
-            return send(self._transport, self._server, call, seat, timeout, self._account.name)
+            return send(target.transport, target.server, call, seat, target.timeout, self._account.name)
         except UsherError as error:
             return error
         except Exception as error:  # noqa: BLE001 - an unexpected failure counts as a missed call, and is logged

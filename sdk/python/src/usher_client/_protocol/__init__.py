@@ -55,6 +55,10 @@ HANDOVER_SECONDS = 30.0
 class Protocol(Answers):
     """One seat's state machine. Only `standing` may be used from other threads."""
 
+    def follow(self, url: int) -> None:
+        """Learn the seat's current server, which other calls change too. It precedes `start`, `woke` and `release`."""
+        self._rounds.follow(url)
+
     def start(self, now: Reading, kept: Kept) -> List[Action]:
         """The application requests a seat."""
         self.standing = Standing(Phase.STARTING)
@@ -96,7 +100,6 @@ class Protocol(Answers):
 
     def answered(self, call: Call, sent: Reading, now: Reading, outcome: Outcome) -> List[Action]:
         """A call has ended; `sent` is the clocks' reading from just before it."""
-        self._rounds.answered()
         if isinstance(outcome, Missed):
             return self._missed(call, sent, now, outcome)
         if self.standing.phase is Phase.RELEASING or isinstance(outcome, Done):
@@ -151,7 +154,6 @@ class Protocol(Answers):
         if phase is Phase.OVER or session is None:
             return actions + self._leave(is_answered=False) + self._idle(Ending.CONFIRMED)
         self._session = session
-        self._rounds.leave_untried_leader()
         self._give_up = now.boot + budget
         self._rounds.restart()
         self._maybe_sent = False

@@ -1,6 +1,6 @@
 """Chooses the server to call.
 
-A round asks each server once. It starts with the server that answered last, or with the leader that this server named.
+A round asks each server once. It starts with the seat's current server, or with the leader that a server named.
 """
 
 from __future__ import annotations
@@ -24,8 +24,6 @@ class Rounds:
         """How many rounds have failed in a row."""
         self._urls = urls
         self._leader: Optional[int] = None
-        # The server that named the leader. Set only until the first heartbeat to the leader is answered.
-        self._named_by: Optional[int] = None
         self._avoided: Dict[int, int] = {}
         self._tried: Set[int] = set()
         # For each server that sent `retry_after`, the time until which it must not be called.
@@ -43,10 +41,6 @@ class Rounds:
         self._tried.clear()
         self._errors.clear()
         self.failed = 0
-
-    def answered(self) -> None:
-        """A call has ended."""
-        self._named_by = None
 
     def granted(self, leader: Optional[int]) -> None:
         """A server has granted the seat, and may have named the leader."""
@@ -69,14 +63,14 @@ class Rounds:
     def choose(self, *, may_try_leader: bool) -> int:
         """Return the server for a call. Only a heartbeat tries the leader, since a failure would delay other calls."""
         if self._leader is not None and may_try_leader:
-            self.url, self._named_by = self._leader, self.url
+            self.url = self._leader
         self._leader = None
         return self.url
 
-    def leave_untried_leader(self) -> None:
-        """Switch back to the server that named the leader, if the leader has not answered yet."""
-        if self._named_by is not None:
-            self.url, self._named_by = self._named_by, None
+    def follow(self, url: int) -> None:
+        """Make the next call at this server, unless this round has tried it or it has sent `retry_after`."""
+        if url not in self._tried and url not in self._retry_at:
+            self.url = url
 
     def askable(self, boot: float) -> List[int]:
         """Return the servers that this round has not tried yet and that may be asked at `boot`, in order."""
