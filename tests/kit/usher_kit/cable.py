@@ -15,7 +15,8 @@ class Cable:
         self._target = (target.hostname or "127.0.0.1", target.port or 80)
         self._listener = socket.create_server(("127.0.0.1", 0))
         self._open: set[socket.socket] = set()
-        self._cut = False
+        self._cut = self._is_silent = False
+        self._ignored: set[socket.socket] = set()
         self.accepted = 0
         self._guard = threading.Lock()
         self.url = f"http://127.0.0.1:{self._listener.getsockname()[1]}"
@@ -25,6 +26,16 @@ class Cable:
     def connections(self) -> int:
         """The number of open connections."""
         return len(self._open) // 2
+
+    @property
+    def ignored(self) -> int:
+        """The number of connections that have sent something into the silence."""
+        return len(self._ignored)
+
+    def silence(self) -> None:
+        """Accepts connections and keeps them open, but passes nothing on, as if the node were frozen."""
+        with self._guard:
+            self._cut, self._is_silent = False, True
 
     def cut(self) -> None:
         with self._guard:
@@ -58,7 +69,10 @@ class Cable:
     def _copy(self, source: socket.socket, sink: socket.socket) -> None:
         try:
             while data := source.recv(65536):
-                sink.sendall(data)
+                if self._is_silent:
+                    self._ignored.add(source)
+                else:
+                    sink.sendall(data)
         except OSError:
             pass
         for end in (source, sink):
