@@ -1,7 +1,6 @@
 //! Deliberate faults between the real reconciler and the real ledger. They show that each invariant can fail.
 
-use ledger::catalogue::LicenseStatus;
-use ledger::sale::{StateLicense, Statement};
+use ledger::sale::{Cause, StateLicense, Statement};
 use ledger::version::Feature;
 use usher_billing::bill::Payment;
 use usher_billing::reconcile::{Run, Step};
@@ -69,7 +68,7 @@ impl Fault {
                 let license = vendor
                     .license_of(&run.subscription.id)
                     .and_then(|id| ledger.license(id));
-                if let Some(license) = license.filter(|it| matches!(it.status, LicenseStatus::Suspended { .. })) {
+                if let Some(license) = license.filter(|it| ledger.suspended_for(it).contains(&Cause::Staff)) {
                     let lift = vec![Statement::Reinstate { all: true }];
                     transaction.license(StateLicense::new(license.id, None, lift).into());
                 }
