@@ -99,6 +99,27 @@ async fn an_application_spends_up_to_the_limit_and_is_told_where_to_get_more() {
 }
 
 #[tokio::test]
+async fn ending_the_sessions_of_a_license_closes_its_empty_holds() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"meters": {"pages": {"allowance": 10}}})).await;
+    let seat = server.acquire(&sold.key, "laptop-1").await.expect(200);
+    let (asked, mut holds) = (json!({"session_id": seat["session_id"], "meter": "pages"}), Vec::new());
+    for ceiling in [0, 3] {
+        let hold = server.public("POST", "/meters/open", &asked).await.expect(200);
+        report(&server, &hold, [1, 0, ceiling]).await.expect(200);
+        holds.push(hold);
+    }
+    server.post(&path(&sold, "end-sessions"), json!({})).await.expect(200);
+    report(&server, &holds[0], [2, 0, 0])
+        .await
+        .problem(404, "HOLD_NOT_FOUND");
+    assert_eq!(
+        report(&server, &holds[1], [2, 3, 3]).await.expect(200)["meter"]["used"],
+        3
+    );
+}
+
+#[tokio::test]
 async fn a_refusal_names_no_reset_that_comes_after_the_end_of_the_license() {
     let server = TestServer::start().await;
     let sold = server.sell(json!({"meters": {"pages": {"allowance": 1}}})).await;

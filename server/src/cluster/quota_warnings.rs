@@ -68,8 +68,8 @@ fn largest(ledger: &Ledger, space: Space) -> impl Iterator<Item = String> {
         .collect();
     large.into_iter().take(NAMED_MAX).map(|Reverse((bytes, license))| {
         format!(
-            "{} takes {} MiB of memory more than its seats account for. If a flood of sessions is the cause, free the \
-             memory with `usher license end-sessions {license}`.",
+            "{} takes {} MiB of memory more than its seats account for. If a flood is the cause, free the memory with \
+             `usher license end-sessions {license}`, and then `usher license release-hold {license} --all`.",
             named(ledger, license),
             bytes.div_ceil(1 << 20)
         )

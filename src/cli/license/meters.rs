@@ -9,6 +9,7 @@ use crate::cli::consequence::{Consent, Consequence};
 use crate::cli::listing::{Paging, all_items};
 use crate::cli::meter_flags::{amount, named};
 use crate::cli::output::{Cell, Output, remark};
+use crate::cli::progress;
 use crate::cli::request_body::set;
 use crate::cli::resource::Kind;
 use crate::cli::{Answered, parse};
@@ -106,13 +107,22 @@ Example:
     /// Release what a lost computer holds; what it has spent and not reported is not counted
     #[command(after_help = "\
 Example:
-  usher license release-hold lic_… hol_…")]
+  usher license release-hold lic_… hol_…
+  usher license release-hold lic_… --all")]
     ReleaseHold {
         #[command(flatten)]
         which: Which,
 
         /// The hold's id, as `usher license holds` shows it
-        hold: String,
+        #[arg(required_unless_present = "all")]
+        hold: Option<String>,
+
+        /// Release every hold of the license
+        #[arg(long, conflicts_with = "hold")]
+        all: bool,
+
+        #[command(flatten)]
+        consent: Consent,
     },
 }
 
@@ -240,9 +250,10 @@ impl Verb {
                 let body = json!({"meter": meter, "by": by, "reason": reason});
                 client.call(api::lower_use(id, &body)).await?;
             }
-            Self::ReleaseHold { hold, .. } => {
+            Self::ReleaseHold { hold: Some(hold), .. } => {
                 client.call(api::release_hold(id, &json!({"hold": hold}))).await?;
             }
+            Self::ReleaseHold { consent, .. } => release_all(client, id, consent).await?,
             Self::TopUp {
                 addition: (meter, amount),
                 reference,
@@ -267,4 +278,28 @@ impl Verb {
         }
         METERS.list_whole(client, output, api::list_meters(id)).await
     }
+}
+
+async fn release_all(client: &Client, license: &str, consent: Consent) -> Answered {
+    let holds = all_items(client, api::list_holds(license)).await?;
+    let loss = format!(
+        "Holds to release: {}. What their applications spend of them is not counted.",
+        holds.len()
+    );
+    if !holds.is_empty() {
+        Consequence::of_loss(loss).confirm(consent)?;
+    }
+    let mut progress = progress::lines(remark);
+    for (done, hold) in holds.iter().enumerate() {
+        match client
+            .call(api::release_hold(license, &json!({"hold": hold.id()})))
+            .await
+        {
+            // Its application has closed it meanwhile.
+            Err(error) if error.code() == Some("HOLD_NOT_FOUND") => {}
+            other => drop(other?),
+        }
+        progress("Releasing", (done * 100 / holds.len()) as u64);
+    }
+    Ok(())
 }
