@@ -323,7 +323,7 @@ fn new_epoch_notice(api: &Api) -> Option<String> {
                  list --event changed` shows those changes with the wrong date."
             ),
             None => format!(
-                "The cluster was restored or recovered from its state at {from}. Repeat the changes that were made after that."
+                "The cluster was restored or recovered from its state at {from}. Repeat the changes that were made after that; the manual has a checklist under \"After a restore\"."
             ),
         };
         let until = Timestamp(ledger.unsettled_until()?);

@@ -90,6 +90,7 @@ impl Restore {
             "root_key_file": restored.root.private,
             "ca_file": ca_file,
             "data_dir": data,
+            "checklist": restored.checklist,
         });
         let next = match purpose {
             Purpose::Copy => {
@@ -149,10 +150,15 @@ pub(super) fn next_steps(restored: &Restored) -> String {
     let nodes: Vec<_> = nodes
         .map(|node| format!("  {} ({})", node.name, node.api_url))
         .collect();
+    let steps = (1..).zip(&restored.checklist);
+    let steps: Vec<_> = steps.map(|(number, step)| format!("  {number}. {step}")).collect();
     format!(
         "Add the other nodes with `usher join`; with [bootstrap] settings, empty nodes join automatically.\n\
          Delete the old data of the former nodes; if they start with it and cannot reach the new ones,\n\
-         they grant seats too. If one still has vendor-root.key.json, keep that file: it is in no backup.\n\n{}",
-        nodes.join("\n")
+         they grant seats too. If one still has vendor-root.key.json, keep that file: it is in no backup.\n\n{}\n\n\
+         When the cluster runs:\n\n{}\n\n\
+         If you began to use a feature after the backup, see \"After a restore\" in the manual's page on backups.",
+        nodes.join("\n"),
+        steps.join("\n")
     )
 }

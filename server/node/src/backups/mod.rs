@@ -6,6 +6,7 @@
 //! Reading order: `schedule` decides when to make a backup, `create` writes it, and `report` has the status. `load`
 //! reads a backup, and `restore` creates a node from it.
 
+mod checklist;
 pub mod create;
 pub mod load;
 mod lost_changes;

@@ -14,6 +14,7 @@ use raft::{NewEpoch, NodeKey, StoppedNode};
 use storage::{Contents, Directory};
 use trust::UnixSeconds;
 
+use super::checklist::checklist;
 use super::load::{Progress, load};
 use super::survivors;
 use super::time::system_time;
@@ -60,6 +61,8 @@ pub struct Restored {
     pub root: vendor_root::Written,
     /// The members of the cluster when the backup was made.
     pub former_nodes: Vec<Node>,
+    /// What a person must do now.
+    pub checklist: Vec<&'static str>,
 }
 
 /// Checks the system clock against the time that the operator confirmed. The restored cluster starts at the system
@@ -115,7 +118,7 @@ async fn fill(
     let copy = (purpose == Purpose::Copy).then(|| make_keys(node, &*platform.entropy, UnixSeconds::new(now() / 1_000)));
     let copy = copy.transpose()?;
     let (original, imported) = Box::pin(load(reader, Arc::clone(&platform.disk), progress)).await?;
-    let former_nodes = survivors::members(&imported.ledger);
+    let (former_nodes, checklist) = (survivors::members(&imported.ledger), checklist(&imported.ledger));
     drop(imported);
     let (mut keys, root_key) = if let Some((mut keys, root_key)) = copy {
         // Keep the original lookup key: the ledger's license keys, tokens and passwords are hashed with it.
@@ -157,5 +160,6 @@ async fn fill(
         epoch,
         root,
         former_nodes,
+        checklist,
     })
 }
