@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::output::{Cell, Style};
 use super::parse::seconds_text;
-use crate::client::api::Time;
+use crate::client::api::{Gap, Time};
 
 /// A member that is printed as the server sent it. A missing member is printed as empty text.
 pub(super) trait Member {
@@ -99,4 +99,17 @@ pub(super) fn state(status: String) -> Cell {
         _ => Style::Plain,
     };
     Cell::new(status).styled(style)
+}
+
+/// Says which times a report lacks.
+pub(super) fn gaps(gaps: &[Gap]) -> String {
+    let time = |gap: &Gap| {
+        format!(
+            "from {} to {}",
+            minute(gap.from()).as_text(),
+            minute(gap.to()).as_text()
+        )
+    };
+    let times: Vec<_> = gaps.iter().map(time).collect();
+    format!("a restore has lost the history {}", times.join(", and "))
 }

@@ -5,8 +5,9 @@ use std::marker::PhantomData;
 use clap::Args;
 use serde_json::Value;
 
+use super::cells::gaps;
 use super::output::remark;
-use crate::client::api::{FromJson, List, Time};
+use crate::client::api::{FromJson, Gap, List, Time};
 use crate::client::{Call, CallError, Client};
 
 /// Maximum number of rows in one page of the API.
@@ -48,6 +49,8 @@ pub(super) struct Listing<T> {
     pub(super) next_cursor: Option<String>,
     /// For lists of past events: the start of the history, or null if nothing was deleted. Other lists lack it.
     pub(super) kept_from: Time,
+    /// The times whose history a restore has lost.
+    pub(super) gaps: Vec<Gap>,
 }
 
 /// Reads the rows that a [`Paging`] asks for, in parts.
@@ -109,10 +112,14 @@ impl<'a, T: From<Value>> Parts<'a, T> {
         self.cursor.clone_from(&part.next_cursor);
         self.wanted = self.wanted.saturating_sub(part.items.len());
         self.count += 1;
+        if self.is_last() && !part.gaps.is_empty() {
+            remark(&format!("warning: {}", gaps(&part.gaps)));
+        }
         Ok(Some(Listing {
             items: part.items.into_iter().map(T::from).collect(),
             next_cursor: part.next_cursor,
             kept_from: part.kept_from,
+            gaps: part.gaps,
         }))
     }
 }
@@ -125,6 +132,7 @@ impl<T: FromJson> Listing<T> {
             items: Vec::from_json(answer.get("items")),
             next_cursor: None,
             kept_from: Time::Missing,
+            gaps: Vec::new(),
         })
     }
 }
@@ -167,6 +175,7 @@ async fn fetch_pages<'a>(
                 items,
                 next_cursor: cursor,
                 kept_from,
+                gaps: Vec::from_json(page.get("gaps")),
             });
         }
     }

@@ -6,7 +6,7 @@ use super::Answered;
 use super::cells::minute;
 use super::listing::{Listing, Paging, Parts};
 use super::output::{Cell, JsonList, Output, Page, remark, remark_all};
-use crate::client::api::{FromJson, List, Object, Time};
+use crate::client::api::{FromJson, Gap, List, Object, Time};
 use crate::client::{Call, Client};
 
 /// A column of a table or a line of details: its name, and the function that reads its value.
@@ -97,6 +97,9 @@ impl<T: Object + FromJson> Kind<T> {
             Time::At(time) => rest["kept_from"] = json!(time),
             Time::Null => rest["kept_from"] = Value::Null,
             Time::Missing => {}
+        }
+        if !list.gaps.is_empty() {
+            rest["gaps"] = list.gaps.iter().map(Gap::json).cloned().collect();
         }
         if output.is_json() {
             json.finish(&rest)?;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::join_all;
 use ledger::Ledger;
 use serde_json::{Value, json};
 
@@ -205,6 +206,7 @@ async fn closed_periods_are_filtered_and_paged_and_members_see_only_their_own() 
     let both = world.next_day(2).await;
     let (scans, pages) = (&both[0], &both[1]);
     let expected = json!({
+        "id": format!("{}/pages/day/{}", sold.license, text(&pages["started_at"])), "complete": true, "may_be_invoiced": false,
         "license": sold.license, "customer": sold.customer, "customer_name": "Acme", "customer_reference": "crm-1",
         "product": "coditect", "plan": "pro", "meter": "pages", "started_at": pages["started_at"], "ended_at": scans["started_at"],
         "allowance": 10, "used": 15, "from_top_ups": 2, "overage": 3, "charged": 0, "not_counted": 0,
@@ -222,13 +224,20 @@ async fn closed_periods_are_filtered_and_paged_and_members_see_only_their_own() 
         (format!("limit=1&cursor={}", text(&first["next_cursor"])), pages),
     ] {
         let page = server.get(&format!("/meter-periods?{query}")).await.expect(200);
-        assert_eq!(page, json!({"items": [only], "next_cursor": null}), "{query}");
+        assert_eq!(
+            page,
+            json!({"items": [only], "next_cursor": null, "kept_from": null}),
+            "{query}"
+        );
     }
 
     server
         .post("/customers", json!({"name": "Other", "reference": "crm-2"}))
         .await
         .expect(201);
+    // The closed periods stay with their customer.
+    world.change("move", json!({"customer": "crm-2"})).await;
+    assert_eq!(world.listed("/meter-periods", 2).await, both);
     for (customer, count) in [("crm-1", 2), ("crm-2", 0)] {
         let member = server
             .person(&format!("{customer}@example.com"), "Ann", "member", Some(customer))
@@ -238,6 +247,51 @@ async fn closed_periods_are_filtered_and_paged_and_members_see_only_their_own() 
             let page = Answer::of(request).await.expect(200);
             assert_eq!(page["items"].as_array().unwrap().len(), count, "{customer} {query}");
         }
+    }
+}
+
+#[tokio::test]
+async fn the_list_waits_for_the_periods_that_have_just_ended() {
+    let meters = (0..12).map(|no| (format!("meter{no}"), json!({"allowance": 10, "period": "day"})));
+    let mut world = World::new(meters.collect()).await;
+    let license = json!({"plan": "pro", "customer": world.sold.customer});
+    for _ in 0..15 {
+        world.sold.key = text(&world.server.post("/licenses", license.clone()).await.expect(201)["license_key"]);
+        join_all((0..12).map(async |no| world.spend(&format!("meter{no}"), 1).await)).await;
+    }
+    world.clock.put_forward(DAY);
+    world
+        .server
+        .post("/customers", json!({"name": "Other"}))
+        .await
+        .expect(201);
+    let page = world.server.get("/meter-periods?limit=200").await.expect(200);
+    assert_eq!(page["items"].as_array().unwrap().len(), 180);
+}
+
+#[tokio::test]
+async fn the_next_customer_does_not_see_who_used_a_license_before() {
+    let world = World::new(json!({"pages": {"allowance": 10}})).await;
+    let (server, sold) = (&world.server, &world.sold);
+    let seat = server.acquire(&sold.key, "a-laptop").await.expect(200);
+    server.acquire(&sold.key, "b-laptop").await.expect(409);
+    server.release(&text(&seat["session_id"])).await;
+    leap(server, &world.clock, Duration::from_mins(1)).await;
+    server
+        .post("/customers", json!({"name": "Other", "reference": "crm-2"}))
+        .await
+        .expect(201);
+    world.change("move", json!({"customer": "crm-2"})).await;
+    let admin = server.person("bo@example.com", "Bo", "admin", Some("crm-2")).await;
+    for path in [
+        "/refusals".to_owned(),
+        format!("/licenses/{}/analytics/chargeback", sold.license),
+    ] {
+        let theirs = Answer::of(server.with_cookie("GET", &path, &admin.cookie))
+            .await
+            .expect(200);
+        let counts = [server.get(&path).await.expect(200), theirs].map(|it| it["items"].as_array().unwrap().len());
+        assert_eq!(counts, [1, 0], "{path}");
     }
 }
 

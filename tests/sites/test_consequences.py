@@ -210,7 +210,7 @@ def test_pools_keep_their_amounts_when_their_plans_are_merged(world: World) -> N
     vendor.usher(f"license update {small} --plan large --seats 2")
     vendor.usher(f"license units {small} --set cores=8")
     issued = vendor.said("grant issue 2.request --out 2.grant")
-    assert "its pools move to cad:large" in issued and "report the earlier use first" in issued
+    assert "its pools move to cad:large" in issued and "report the earlier use first" not in issued
     assert "suspended" not in site.said("grant install 2.grant")
     tokens = [site.usher(f"license free-token {pool['id']}")["token"] for pool in pools]
     free = [site.usher(f"license free {unit} --token {it}")["free"] for it in tokens for unit in ("seats", "cores")]
@@ -225,6 +225,21 @@ def test_use_of_seats_that_a_renewal_took_away_is_not_overage(world: World) -> N
     site.run("usher grant install 2.grant && usher grant usage --out usage")
     (total,) = vendor.usher("grant import-usage usage")["usage"]["licenses"]
     assert [total[name] for name in ("seats", "peak", "seats_over", "hours_over")] == [4, 4, 0, 0]
+
+
+def test_more_seats_do_not_cover_earlier_overage(world: World) -> None:
+    (vendor, _), site = world.vendor(), world.site()
+    vendor.usher("plan create cad flex --seats 2 --overage-max 2")
+    sold = vendor.usher("license create --plan flex --customer acme")["id"]
+    site.usher("grant request --out 1.request")
+    vendor.usher(f"grant issue 1.request --license {sold} --out 1.grant")
+    site.run("usher grant install 1.grant && usher grant renew --out 2.request")
+    site.seats(site.usher("grant pool Design --plan cad:flex --seats 4")["license_key"], "a", "b", "c", "d")
+    vendor.usher(f"license update {sold} --seats 4")
+    vendor.usher("grant issue 2.request --out 2.grant")
+    site.run("usher grant install 2.grant && usher grant usage --out usage")
+    (total,) = vendor.usher("grant import-usage usage")["usage"]["licenses"]
+    assert [total[name] for name in ("seats", "peak", "seats_over")] == [2, 4, 2]
 
 
 def test_vendor_that_lost_a_grant_is_warned_before_the_next_renewal(world: World) -> None:

@@ -83,12 +83,18 @@ def test_a_restored_site_serves_at_once_and_renews_when_the_vendor_allows_it(wor
     key = site.usher("grant pool All --plan cad:pro")["license_key"]
     # Back up twice, because the first call may return a scheduled backup that began before the pool was created.
     site.run("usher backup create && usher backup create")
+    site.seats(key, "b", "c")
+    site.usher("grant usage --out whole.usage")
+    vendor.usher("grant import-usage whole.usage")
 
     now = time.strftime("%Y-%m-%dT%H:%MZ", time.gmtime())
     restored.usher(f"backup restore {site.home}/backups --key-file recovery.key --now {now}")
     restored.environment |= {name: site.environment[name] for name in ("USHER_URL", "USHER_TOKEN", "USHER_CACERT")}
     restored.start()
     assert restored.seats(key, "a") == ["gold"]
+    restored.usher("grant usage --out later.usage")
+    usage = vendor.usher("grant import-usage later.usage")["usage"]
+    assert (usage["licenses"][0]["peak"], len(usage["gaps"])) == (2, 1)
 
     refused(vendor, restored, "restored")
     renew(vendor, restored, "--allow")

@@ -42,6 +42,7 @@ def test_a_site_counts_unlimited_meters_and_the_vendor_is_warned_of_the_others(w
     assert list(site.usher("grant install 2.grant")["grant"]["licenses"][0]["meters"]) == ["pages"]
     site.usher("grant usage --out later.usage")
     assert f"had 734 scans for {sold}, and this one has 0" in vendor.said("grant import-usage later.usage")
+    assert vendor.usher("grant list")["items"][0]["usage"]["licenses"][0]["meter_totals"]["scans"] == 734
 
     terms = {"customer": "Acme", "licenses": [{"product": "cad", "plan": "pro", "seats": 1, "meters": METERS}]}
     Path("terms.json").write_text(json.dumps(terms))

@@ -132,6 +132,7 @@ features! {
     V6 Commands: "the explanation of a refused change goes only to its caller, and the log has one command for each operation";
     V6 Sales: "a license follows from what was sold and what staff gave: given days last, each suspension has its source, the periods of meters follow payments, and changes can be undone";
     V6 LaggingUpdates: "updates that began with a first use keep their length when a lagging cluster clock catches up";
+    V6 Past: "a closed period keeps its customer, use that is reported again after a restore is not billed, the keys of a batch depend on its customer, and a site reports each hour's seats";
 }
 
 #[cfg(test)]

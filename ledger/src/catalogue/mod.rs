@@ -48,7 +48,8 @@ pub use types::dates::{Dates, FirstUse, Term};
 pub use types::lapsed::Lapsed;
 pub use types::older::{LicenseDates, PlanExtras, PlanUnits, SetLicense, SetPlan, SetPlanUnits};
 pub use types::rows::{
-    Customer, Entitlement, Entitlements, HolderPolicy, License, LicenseStatus, OfflineMode, Plan, PlanTerms, Product,
+    Customer, Entitlement, Entitlements, HolderPolicy, License, LicenseStatus, Move, OfflineMode, Plan, PlanTerms,
+    Product,
 };
 pub use types::seat_limit::SeatLimit;
 pub use types::settings::{

@@ -217,6 +217,9 @@ impl Ledger {
         for row in self.sales.last_changes.iter() {
             self.check_license(RowKey::LastChange(row.license), row.license)?;
         }
+        for row in self.catalogue.moves.iter() {
+            self.check_license(RowKey::Move(row.license), row.license)?;
+        }
         for row in self.catalogue.temporary.seats.iter() {
             self.check_license(RowKey::ExtraSeats(row.license), row.license)?;
         }

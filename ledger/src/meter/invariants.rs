@@ -7,8 +7,9 @@ use crate::id::{ActivationNo, LicenseId, MeterId};
 use crate::invariants::broken::{Verdict, require};
 use crate::invariants::step::Step;
 use crate::ledger::Ledger;
-use crate::meter::{AMOUNT_MAX, Balance, MeterAccount, MeterChange, MeterEvent, Source};
+use crate::meter::{AMOUNT_MAX, Balance, Hold, MeterAccount, MeterChange, MeterEvent, Source};
 use crate::outcome::Outcome;
+use crate::version::Feature;
 
 /// What the holds of a meter hold of some sources.
 fn held(ledger: &Ledger, license: LicenseId, meter: &str, counts: impl Fn(Source) -> bool) -> u64 {
@@ -39,6 +40,7 @@ pub(crate) fn check_meters(step: Step<'_>) -> Verdict {
     never_overspent(step)?;
     counted_once(step)?;
     overage_stays(step)?;
+    repair_is_no_overage(step)?;
     top_ups_last(step)
 }
 
@@ -88,7 +90,9 @@ fn counted_once(step: Step<'_>) -> Verdict {
         let (mut was, mut is) = (before.map_or(0, count), count(it));
         for (_, balance, event) in events(step).filter(|event| event.0 == it.license && event.1.meter == it.name) {
             match event {
-                MeterEvent::PeriodClosed { .. } => is += balance.used + balance.not_counted,
+                MeterEvent::PeriodClosed { .. } | MeterEvent::PeriodClosedWith(_) => {
+                    is += balance.used + balance.not_counted;
+                }
                 MeterEvent::HoldCharged { amount, .. } => was += amount,
                 MeterEvent::Reached { .. } => {}
             }
@@ -136,6 +140,29 @@ fn overage_stays(step: Step<'_>) -> Verdict {
         require("OverageStays", holds, || format!("{before:?} became {it:?}"))?;
     }
     Ok(())
+}
+
+/// RepairIsNoOverage: a hold's first report after a restore leaves no more overage than there was.
+fn repair_is_no_overage(step: Step<'_>) -> Verdict {
+    let Command::Report(report) = &step.proposal.command else {
+        return Ok(());
+    };
+    let is_repair = |hold: &&Hold| hold.epoch < step.after.seq().epoch() || step.after.awaits_repair(hold);
+    let Some(hold) = step.before.meters.holds.get(&report.hold).filter(is_repair) else {
+        return Ok(());
+    };
+    let before = step
+        .before
+        .meters
+        .accounts
+        .get(&(hold.license, MeterId::of(&hold.meter)));
+    let after = step.after.meter_account(hold.license, &hold.meter);
+    let holds = after.map_or(0, MeterAccount::overage) <= before.map_or(0, MeterAccount::overage);
+    require(
+        "RepairIsNoOverage",
+        holds || !step.after.supports(Feature::Past),
+        || format!("{before:?} became {after:?}"),
+    )
 }
 
 /// TopUpsLast: only use and a removal take from a top-up. The end of a period touches none.

@@ -28,13 +28,14 @@ pub(crate) mod rules {
     mod overage;
     pub(crate) mod period;
     pub(crate) mod read;
+    mod restored;
     pub(crate) mod terms;
     pub(crate) mod version_5;
 }
 
 pub(crate) mod invariants;
 
-pub use types::balance::{Balance, MeterEvent};
+pub use types::balance::{Balance, ClosedWith, MeterEvent};
 pub use types::commands::{ChangeMeter, HoldEnd, MeterChange, OpenHold, Report, Spend, Spender};
 pub use types::period::{Period, PeriodStarts};
 pub use types::rows::{Hold, MeterAccount, PeriodUse, Portion, Source, TopUp};

@@ -1,16 +1,17 @@
 //! Examples of the commands, rows and results of meters.
 
 use ledger::audit::AuditEvent;
+use ledger::catalogue::Move;
 use ledger::command::Command;
 use ledger::id::{ActivationNo, HoldId, MeterId, TopUpId};
 use ledger::meter::{
-    Agreement, Balance, ChangeMeter, Hold, HoldEnd, Meter, MeterAccount, MeterChange, MeterEvent, OpenHold,
+    Agreement, Balance, ChangeMeter, ClosedWith, Hold, HoldEnd, Meter, MeterAccount, MeterChange, MeterEvent, OpenHold,
     OwnAllowance, Period, PeriodUse, Portion, Report, Source, Spend, Spender, TopUp,
 };
 use ledger::outcome::{Outcome, Receipt, Rejection};
 use ledger::row::Row;
 
-use super::{AT, HOLDER, INSTANCE, LATER, LICENSE, NOW, PLAN, SESSION, text};
+use super::{AT, CUSTOMER, HOLDER, INSTANCE, LATER, LICENSE, NOW, PLAN, SESSION, text};
 
 pub(super) const METER: Meter = Meter {
     allowance: Some(500),
@@ -74,6 +75,11 @@ pub(crate) fn events() -> Vec<MeterEvent> {
             hold: hold(),
             amount: 7,
         },
+        MeterEvent::PeriodClosedWith(ClosedWith {
+            customer: CUSTOMER,
+            plan: PLAN,
+            period: Period::Month,
+        }),
     ]
 }
 
@@ -137,7 +143,7 @@ pub(super) fn audit_event() -> AuditEvent {
     }
 }
 
-pub(crate) fn rows() -> [Row; 3] {
+pub(crate) fn rows() -> [Row; 4] {
     let sources = [
         Source::Allowance(1),
         Source::TopUp(top_up()),
@@ -205,6 +211,11 @@ pub(crate) fn rows() -> [Row; 3] {
             epoch: 7,
             reported_at: AT,
             deadline: NOW,
+        }),
+        Row::Move(Move {
+            license: LICENSE,
+            at: AT,
+            first_customer: CUSTOMER,
         }),
     ]
 }

@@ -213,7 +213,7 @@ fn a_yearly_allowance_waits_for_the_renewal() {
         let mut events = world.events();
         world.run_for(days(13));
         events.extend(world.events());
-        let is_closed = |(event, _): &(MeterEvent, _)| matches!(event, MeterEvent::PeriodClosed { .. });
+        let is_closed = |(event, _): &(MeterEvent, _)| event.closes_period();
         let closed = events.into_iter().filter(is_closed);
         assert_eq!(closed.map(|(_, it)| it.used).collect::<Vec<_>>(), [490]);
     }

@@ -2,6 +2,7 @@
 
 mod changes;
 mod model;
+mod past;
 mod scenarios;
 mod simulation;
 mod version_5;

@@ -231,13 +231,18 @@ fn the_last_period_of_a_revoked_license_is_closed_once() {
         .events()
         .into_iter()
         .map(|(event, it)| (event, it.used, it.overage));
+    let with = ledger::meter::ClosedWith {
+        customer: world.ledger.license(LICENSE).unwrap().customer,
+        plan: plan_id(0),
+        period: Month,
+    };
     let reached = |percent| MeterEvent::Reached { percent };
     assert_eq!(
         events.collect::<Vec<_>>(),
         [
             (reached(80), 80, 0),
             (reached(100), 100, 0),
-            (MeterEvent::PeriodClosed { plan: plan_id(0) }, 120, 20)
+            (MeterEvent::PeriodClosedWith(with), 120, 20)
         ]
     );
 }

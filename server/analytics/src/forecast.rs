@@ -64,6 +64,13 @@ pub fn days(history: &History, minutes_ahead: i32) -> Days {
             }
         }
     }
+    // A day within a gap repeats the one before it, because a zero would bend the trend.
+    for gap in &history.gaps {
+        let [from, to] = [gap.from, gap.to].map(|at| (local(at.ms()) / DAY_MS).saturating_sub(first) as usize);
+        if let Some([before, lost @ ..]) = peaks.get_mut(from..to.min(count)) {
+            lost.fill(*before);
+        }
+    }
     Days { first, peaks }
 }
 

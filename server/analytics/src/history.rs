@@ -18,6 +18,19 @@ pub struct Period {
     pub to: At,
 }
 
+impl Period {
+    /// The parts of this period outside `gaps`, which are in order.
+    pub fn without(self, gaps: &[Self]) -> impl Iterator<Item = Self> {
+        let cut = gaps.iter().filter(move |gap| gap.from < self.to && self.from < gap.to);
+        let starts = std::iter::once(self.from).chain(cut.clone().map(|gap| gap.to));
+        let ends = cut.map(|gap| gap.from).chain([self.to]);
+        starts
+            .zip(ends)
+            .filter(|(from, to)| from <= to)
+            .map(|(from, to)| Self { from, to })
+    }
+}
+
 /// A session that holds a seat.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Held {
@@ -86,6 +99,8 @@ pub struct History {
     /// Whether the history is complete. A node that was restored from a snapshot lacks older events, and retention
     /// deletes old ones.
     pub complete: bool,
+    /// The times that a restore has lost, in order. They count for no peak and no average.
+    pub gaps: Vec<Period>,
     /// The start of the retained history; `None` if none was deleted.
     pub kept_from: Option<At>,
     /// When personal data of the license was erased, if the erasure may have removed events of this period.

@@ -3,7 +3,7 @@
 use ledger::time::{At, Hour};
 
 use crate::HOUR_MS;
-use crate::history::{History, What};
+use crate::history::{History, Period, What};
 use crate::retries::fold_events;
 
 /// The usage of a license in one hour.
@@ -22,7 +22,7 @@ pub struct Peak {
     pub refusals: u64,
 }
 
-/// Returns the usage in each hour of a history, in order.
+/// Returns the usage in each hour of a history, in order. Hours that lie within a gap are left out.
 pub fn peaks(history: &History) -> Vec<Peak> {
     let first = Hour::of(history.period.from).get();
     let behind = history.period.to.ms().div_ceil(HOUR_MS);
@@ -56,5 +56,7 @@ pub fn peaks(history: &History) -> Vec<Peak> {
             hour.refusals += 1;
         }
     }
+    let is_lost = |hour: Hour, gap: &Period| Hour::of(gap.from) < hour && hour < Hour::of(gap.to);
+    hours.retain(|row| !history.gaps.iter().any(|gap| is_lost(row.hour, gap)));
     hours
 }

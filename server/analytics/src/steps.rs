@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use ledger::id::{HolderKey, SessionNo};
 use ledger::time::At;
 
-use crate::history::{History, What};
+use crate::history::{History, Period, What};
 
 /// The state from one moment until the next step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,7 +86,7 @@ impl History {
         steps
     }
 
-    /// Returns the steps as `(from, to, state)` intervals, including intervals of zero length.
+    /// Returns the steps as `(from, to, state)` intervals, including intervals of zero length, but no gaps.
     pub(crate) fn stretches(&self) -> impl Iterator<Item = (At, At, Step)> {
         let steps = self.steps();
         let ends: Vec<At> = steps
@@ -95,6 +95,9 @@ impl History {
             .map(|step| step.at)
             .chain([self.period.to])
             .collect();
-        steps.into_iter().zip(ends).map(|(step, end)| (step.at, end, step))
+        steps.into_iter().zip(ends).flat_map(|(step, to)| {
+            let parts = Period { from: step.at, to }.without(&self.gaps);
+            parts.map(move |part| (part.from, part.to, step))
+        })
     }
 }

@@ -11,7 +11,7 @@ use ledger::cluster::Scope;
 use ledger::command::{About, Command};
 use ledger::erasure::{ERASED, ERASED_CUSTOMER, TextHash};
 use ledger::id::{ActivationNo, ApiTokenId, CustomerId, HolderKey, LicenseId, ProviderId, SessionNo, SubjectHash};
-use ledger::meter::{Balance, MeterChange, MeterEvent};
+use ledger::meter::{Balance, MeterChange};
 use ledger::seat::EndCause;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
@@ -214,7 +214,7 @@ impl<'a> Records<'a> {
                 balance,
                 event,
             } => {
-                if matches!(event, MeterEvent::PeriodClosed { .. }) && self.licenses.contains(license) {
+                if event.closes_period() && self.licenses.contains(license) {
                     self.periods.push((leaf.index, *license, balance.clone()));
                 }
                 false

@@ -7,6 +7,7 @@ use ledger::Ledger;
 use ledger::catalogue::{License, LicenseStatus};
 use ledger::sharing::listed;
 use ledger::time::At;
+use ledger::version::Feature;
 use serde::Serialize;
 use trust::{GrantClaims, GrantedLicense, GrantedUnits, UnixSeconds, read_grant_unverified, root_of_grant};
 use usher_api::counting::UNLIMITED;
@@ -53,7 +54,7 @@ pub fn between(old: Option<&str>, new: &str, now: At) -> Vec<GrantChange> {
     let mut successors = Vec::new();
     for old in &before {
         if let Some(new) = successor(old, &before, &grant, now) {
-            changes.extend(of_license(old, new, now));
+            changes.extend(of_license(old, new, now, states_each_hour(&grant)));
             successors.push(&new.id);
         } else {
             let mut text = format!(
@@ -103,7 +104,18 @@ fn successor<'a>(
     of_plan.filter(is_larger_part).or(same).or(of_plan)
 }
 
-fn of_license(old: &GrantedLicense, new: &GrantedLicense, now: UnixSeconds) -> Vec<GrantChange> {
+/// Whether the reports under a grant state the seats of each hour, and the site's gaps. A vendor of an earlier cluster
+/// version would refuse them.
+pub(crate) fn states_each_hour(grant: &GrantClaims) -> bool {
+    grant.version >= Some(Feature::Past.since().get())
+}
+
+fn of_license(
+    old: &GrantedLicense,
+    new: &GrantedLicense,
+    now: UnixSeconds,
+    states_each_hour: bool,
+) -> Vec<GrantChange> {
     let (plan, mut changes) = (plan_of(old), Vec::new());
     let mut add = |is_loss, what: String| changes.push(GrantChange::new(is_loss, format!("{plan}: {what}.")));
     if old.plan != new.plan {
@@ -126,7 +138,7 @@ fn of_license(old: &GrantedLicense, new: &GrantedLicense, now: UnixSeconds) -> V
             add(is_loss, format!("the site gets {word}: {amounts}"));
         }
     }
-    if before["seats"] < after["seats"] {
+    if before["seats"] < after["seats"] && !states_each_hour {
         let advice =
             "a later usage report does not show the overage that the new seats cover, so report the earlier use first";
         add(false, advice.to_owned());

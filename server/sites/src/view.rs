@@ -6,6 +6,7 @@ use anyhow::{Result, bail};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use trust::{Artefact, GrantClaims, GrantedAddition, GrantedLicense, LicenseUsage, SiteState, UsageClaims, UsedHour};
+use usher_api::http::gap::Gap;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::plan_fields::SeatSettings;
 use usher_licenses::catalogue::plan_terms::PlanTermsView;
@@ -90,6 +91,10 @@ pub(crate) struct UsageSummary {
     from: Timestamp,
     to: Timestamp,
     licenses: Vec<TrueUp>,
+    /// The times that the site has lost by a restore. Omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    gaps: Vec<Gap>,
 }
 
 /// The totals of one license in a usage report.
@@ -170,13 +175,7 @@ impl UsageSummary {
     pub(crate) fn of(claims: &UsageClaims) -> Self {
         let totals = |usage: &LicenseUsage| {
             let LicenseUsage { id, hours, days, .. } = usage;
-            let seats_in = |hour: &trust::UsedHour| {
-                let added = usage
-                    .additions
-                    .iter()
-                    .filter(|it| point(it.expires_at) > start_of(hour));
-                added.fold(usage.seats, |sum, it| sum.saturating_add(it.seats))
-            };
+            let seats_in = |hour: &UsedHour| usage.seats_in(hour);
             let over = |hour: &trust::UsedHour| hour.peak.saturating_sub(seats_in(hour));
             let units = days.iter().flat_map(|days| &days.units);
             let unit_peaks =
@@ -201,28 +200,38 @@ impl UsageSummary {
             from: Timestamp(point(claims.from)),
             to: Timestamp(point(claims.to)),
             licenses: claims.licenses.iter().map(totals).collect(),
+            gaps: claims
+                .gaps
+                .iter()
+                .map(|[from, to]| Gap::new(point(*from), point(*to)))
+                .collect(),
         }
     }
 
-    /// A warning for each meter whose total is lower than in the `last` imported report, which this one replaces.
-    pub(crate) fn lower_totals(&self, last: &Self) -> Vec<String> {
+    /// Keeps each meter's total of the `last` imported report where it is higher. Returns a warning for each total that
+    /// this report lowers or lacks.
+    pub(crate) fn keep_higher_totals(&mut self, last: &Self) -> Vec<String> {
         let mut warnings = Vec::new();
         for old in &last.licenses {
-            let new = self.licenses.iter().find(|it| it.id == old.id);
             for (name, before) in &old.meter_totals {
-                let after = new.and_then(|it| it.meter_totals.get(name)).copied().unwrap_or(0);
-                if after < *before {
-                    let why = if new.is_some() {
-                        "This report is older, or the site was restored or has lost the meter."
-                    } else {
-                        "This report lacks that license. If another one has taken over its pools, that one's total includes it."
-                    };
-                    warnings.push(format!(
-                        "The last imported report had {before} {name} for {}, and this one has {after}. {why} Note the \
-                         higher total: it is not kept.",
-                        old.id
-                    ));
-                }
+                let new = self.licenses.iter_mut().find(|it| it.id == old.id);
+                let why = match new.map(|it| it.meter_totals.entry(name.clone()).or_default()) {
+                    Some(after) if *after < *before => format!(
+                        "and this one has {}. This report is older, or the site was restored or has lost the meter. The \
+                         higher total is kept",
+                        std::mem::replace(after, *before)
+                    ),
+                    None if *before > 0 => {
+                        "and this one lacks that license. If another one has taken over its pools, that \
+                                            one's total includes it. Otherwise this is its final total"
+                            .to_owned()
+                    }
+                    _ => continue,
+                };
+                warnings.push(format!(
+                    "The last imported report had {before} {name} for {}, {why}.",
+                    old.id
+                ));
             }
         }
         warnings
@@ -272,7 +281,7 @@ pub fn inspect(file: &str) -> Result<Value> {
 fn hour(license: &LicenseUsage, used: &UsedHour) -> Value {
     json!({
         "license": license.id, "hour": Timestamp(start_of(used)),
-        "peak": used.peak, "sessions": used.sessions, "refused": used.refused,
+        "peak": used.peak, "sessions": used.sessions, "refused": used.refused, "seats": license.seats_in(used),
     })
 }
 

@@ -1,7 +1,7 @@
 //! Requests, grants and usage reports as tables.
 
 use super::contents::{ActivationDay, Contents, Hour, Sender, UnitDay};
-use crate::cli::cells::{cell, entitlements, minute, number};
+use crate::cli::cells::{cell, entitlements, gaps, minute, number};
 use crate::cli::output::{Cell, Page, Style};
 use crate::cli::resource::{Column, table};
 use crate::cli::seat_kind::{grace, seats_text};
@@ -165,8 +165,12 @@ pub(super) fn usage(page: Page, usage: &UsageSummary) -> String {
                 .map(|(name, total)| (license.id(), name, total)),
         );
     }
-    page.details(&[("usage from", minute(usage.from())), ("to", minute(usage.to()))])
-        + &section(page, TOTALS, &usage.licenses())
+    let lost = (!usage.gaps().is_empty()).then(|| gaps(&usage.gaps()));
+    page.details(&[
+        ("usage from", minute(usage.from())),
+        ("to", minute(usage.to())),
+        ("incomplete", cell(lost)),
+    ]) + &section(page, TOTALS, &usage.licenses())
         + &section(page, METER_TOTALS, &meters)
 }
 

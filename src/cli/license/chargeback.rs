@@ -7,7 +7,7 @@ use clap::{Args, ValueEnum};
 use jiff::Timestamp;
 
 use super::Which;
-use crate::cli::cells::{minute, text};
+use crate::cli::cells::{gaps, minute, text};
 use crate::cli::output::{Output, remark, write_new};
 use crate::cli::{Answered, parse};
 use crate::client::Client;
@@ -53,6 +53,8 @@ impl Chargeback {
         let answer = client.call(call.with("from", self.from).with("to", self.to)).await?;
         if answer.at_site() == Some(true) {
             remark("warning: the license is at a site, whose reports have no names; ask its administrator");
+        } else if !answer.gaps().is_empty() {
+            remark(&format!("warning: {}", gaps(&answer.gaps())));
         } else if answer.complete() == Some(false) {
             let from = minute(answer.from());
             remark(&format!(

@@ -16,7 +16,7 @@ pub(super) struct List {
     /// Only periods of the license with this id
     license: Option<String>,
 
-    /// Only periods of this customer's licenses, by id or reference
+    /// Only periods that ended with this customer, by id or reference
     #[arg(long)]
     customer: Option<String>,
 
@@ -45,6 +45,7 @@ const KIND: Kind<ClosedPeriod> = Kind {
         ("ALLOWANCE", |item| Cell::number(allowance(item))),
         ("USED", |item| number(item.used())),
         ("OVERAGE", |item| number(item.overage())),
+        ("NOTE", |item| cell(note(item).to_owned())),
     ],
     none: "No closed periods found.",
     ..Kind::DEFAULT
@@ -66,7 +67,18 @@ const CSV: &[Column<ClosedPeriod>] = &[
     ("Overage", |item| Field::Text(text(item.overage()))),
     ("Charged", |item| Field::Text(text(item.charged()))),
     ("Not counted", |item| Field::Text(text(item.not_counted()))),
+    ("Period", |item| Field::Text(item.id())),
+    ("Note", |item| Field::Text(note(item).to_owned())),
 ];
+
+/// What a restore means for a period.
+fn note(item: &ClosedPeriod) -> &'static str {
+    match (item.complete(), item.may_be_invoiced()) {
+        (_, Some(true)) => "incomplete; may be invoiced already",
+        (Some(false), _) => "incomplete",
+        _ => "",
+    }
+}
 
 fn allowance(item: &ClosedPeriod) -> String {
     item.allowance()

@@ -5,7 +5,7 @@ use clap::Args;
 use super::usage_statistics::{self, FORECAST_DAYS, NOT_REPORTED, Statistics};
 use super::{Which, usage_of_units};
 use crate::cli::Answered;
-use crate::cli::cells::{minute, text};
+use crate::cli::cells::{gaps, minute, text};
 use crate::cli::output::{Cell, Output};
 use crate::cli::seat_kind::{has_activations, seats_text};
 use crate::client::Client;
@@ -124,6 +124,9 @@ fn purchases(others: &[String], reported_under: Option<String>) -> String {
 
 /// Says which data the statistics cover; empty if they cover the whole requested period.
 fn coverage(idle: &Idle) -> String {
+    if !idle.gaps().is_empty() {
+        return gaps(&idle.gaps());
+    }
     if idle.at_site() == Some(true) {
         let [from, to] = [idle.from(), idle.to()].map(minute);
         let (from, to) = (from.as_text(), to.as_text());

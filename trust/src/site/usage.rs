@@ -29,6 +29,9 @@ pub struct UsageClaims {
     pub to: UnixSeconds,
     /// The licenses of the grant.
     pub licenses: Vec<LicenseUsage>,
+    /// The times that the site has lost by a restore, in order. Only reported if the grant's `ver` is at least 6.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub gaps: Vec<[UnixSeconds; 2]>,
 }
 
 /// The usage of all pools of one granted license.
@@ -50,6 +53,15 @@ pub struct LicenseUsage {
     /// What the site has used of each meter since it began. It is reported only if the grant has meters.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub meters: BTreeMap<String, u64>,
+}
+
+impl LicenseUsage {
+    /// The seats that an hour's peak is compared with.
+    pub fn seats_in(&self, used: &UsedHour) -> u32 {
+        let start = UnixSeconds::new(u64::from(used.hour) * 3_600);
+        let added = self.additions.iter().filter(|it| it.expires_at > start);
+        (used.seats).unwrap_or_else(|| added.fold(self.seats, |sum, it| sum.saturating_add(it.seats)))
+    }
 }
 
 /// The units and activations of a license, by days in UTC.
@@ -143,7 +155,7 @@ impl Serialize for ActivationDay {
     }
 }
 
-/// One hour, written as a list of its four numbers.
+/// One hour, written as a list of its four or five numbers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UsedHour {
     /// Hours since 1970.
@@ -154,24 +166,39 @@ pub struct UsedHour {
     pub sessions: u32,
     /// The number of refused acquires.
     pub refused: u32,
+    /// The seats of the hour, if they differ from the license's. If they rose within it, the peak exceeds this number
+    /// by the most that the use exceeded the seats of its time. Only reported if the grant's `ver` is at least 6.
+    pub seats: Option<u32>,
 }
 
 impl UsedHour {
     fn read(value: Json) -> Option<Self> {
-        let [hour, peak, sessions, refused] = list(value, Json::whole::<u32>)?.try_into().ok()?;
+        let numbers = list(value, Json::whole::<u32>)?;
+        let (&[hour, peak, sessions, refused], rest @ ([] | [_])) = numbers.split_first_chunk()? else {
+            return None;
+        };
         Some(Self {
             hour,
             peak,
             sessions,
             refused,
+            seats: rest.first().copied(),
         })
     }
 }
 
 impl Serialize for UsedHour {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        [self.hour, self.peak, self.sessions, self.refused].serialize(serializer)
+        serializer.collect_seq(
+            [self.hour, self.peak, self.sessions, self.refused]
+                .into_iter()
+                .chain(self.seats),
+        )
     }
+}
+
+fn gap(value: Json) -> Option<[UnixSeconds; 2]> {
+    list(value, |time| time.whole().map(UnixSeconds::new))?.try_into().ok()
 }
 
 fn totals(value: Json) -> Option<BTreeMap<String, u64>> {
@@ -197,13 +224,16 @@ pub fn verify_usage(file: &str) -> Result<(PublicKey, UsageClaims), SiteFileErro
                     id: license.require("id", LicenseId::EXPECTED, Json::parsed)?,
                     seats: number(license, "seats")?,
                     additions: super::GrantedAddition::read_all(license)?,
-                    hours: license.require("hours", "lists of four numbers", |value| list(value, UsedHour::read))?,
+                    hours: license.require("hours", "lists of four or five numbers", |value| {
+                        list(value, UsedHour::read)
+                    })?,
                     days: license.take("days").map(UsedDays::read).transpose()?,
                     meters: license
                         .optional("meters", "whole numbers by name", totals)?
                         .unwrap_or_default(),
                 })
             })?,
+            gaps: (claims.optional("gaps", "lists of two times", |value| list(value, gap))?).unwrap_or_default(),
         })
     })
 }

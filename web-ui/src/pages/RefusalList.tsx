@@ -5,6 +5,7 @@ import { queries } from '../api/queries';
 import { refusals } from '../api/refusals';
 import type { RefusalFilters } from '../filters';
 import { isReason, REASONS, refusalCount } from '../format/refusal';
+import { gapsText } from '../format/gaps';
 import { dateText } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { CustomerName } from '../ui/CustomerName';
@@ -33,6 +34,7 @@ export function Page() {
     navigate({ to: '/refusals', search: { license, customer, reason, days, ...change }, replace: true });
   const filtered = license || customer || reason || days;
   const keptFrom = query.data?.pages[0]?.kept_from;
+  const gaps = query.data?.pages[0]?.gaps;
   const listed = query.data?.pages.flatMap(({ items }) => items) ?? [];
   const tries = listed.reduce((sum, { tries }) => sum + tries, 0);
   return (
@@ -104,6 +106,7 @@ export function Page() {
             </EmptyState>
           }
         />
+        {gaps && <p className="table-foot dim small">{gapsText(gaps)}</p>}
         {keptFrom && <p className="table-foot dim small">Refusals before {dateText(keptFrom, UTC)} were deleted.</p>}
       </Panel>
     </PageLayout>

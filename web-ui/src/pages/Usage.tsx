@@ -19,6 +19,7 @@ import { api, body } from '../api/client';
 import type { License } from '../api/queries';
 import { ActivationsPlot } from '../computers/ActivationsPlot';
 import type { UsageFilters } from '../filters';
+import { gapsText } from '../format/gaps';
 import { quantity } from '../format/refusal';
 import { countsComputers, isUnlimited } from '../format/seats';
 import { dateText, dateTimeText, durationText } from '../format/time';
@@ -175,8 +176,10 @@ function Purchases({ peaks: { reported_under, together_with = [] } }: { peaks: P
   );
 }
 
-/** Explains why the statistics start later than requested. */
-function Missing({ peaks: { complete, from, kept_from, erased_at, at_site }, asked }: { peaks: Peaks; asked: string }) {
+/** Explains what the statistics lack. */
+function Missing({ peaks, asked }: { peaks: Peaks; asked: string }) {
+  const { complete, from, gaps, kept_from, erased_at, at_site } = peaks;
+  if (gaps) return <Status tone="warn">{gapsText(gaps)}</Status>;
   if (complete || at_site) return null;
   if (erased_at) {
     return (

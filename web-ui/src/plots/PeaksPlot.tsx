@@ -18,7 +18,7 @@ const HOUR_MS = 3_600_000;
 const hourOf = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
 const dayOf = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 
-export function PeaksPlot({ peaks: { items, from, to } }: { peaks: Peaks }) {
+export function PeaksPlot({ peaks: { items, from, to, gaps = [] } }: { peaks: Peaks }) {
   const [at, setAt] = useState<number | null>(null);
   const highest = items.reduce((one, other) => (other.peak > one.peak ? other : one), items[0] ?? NOTHING);
   const refused = items.reduce((sum, { refusals }) => sum + refusals, 0);
@@ -76,6 +76,10 @@ export function PeaksPlot({ peaks: { items, from, to } }: { peaks: Peaks }) {
                 width,
               )}
             />
+            {gaps.map((gap) => {
+              const [left, right] = [Math.max(start, Date.parse(gap.from)), Math.min(end, Date.parse(gap.to))];
+              return <rect key={gap.from} className="gap" x={x(left)} y={TOP} width={x(right) - x(left)} height={base - TOP} />;
+            })}
             {items.map(({ hour, refusals }) =>
               refusals === 0 ? null : (
                 <rect
@@ -134,8 +138,7 @@ export function PeaksPlot({ peaks: { items, from, to } }: { peaks: Peaks }) {
               onPointerMove={(event) => {
                 const box = event.currentTarget.getBoundingClientRect();
                 const share = (event.clientX - box.left) / box.width;
-                const place = Math.floor((start + share * (end - start) - start) / HOUR_MS);
-                setAt(Math.min(items.length - 1, Math.max(0, place)));
+                setAt(items.findLastIndex(({ hour }) => Date.parse(hour) <= start + share * (end - start)));
               }}
               onPointerLeave={() => setAt(null)}
             />

@@ -1,9 +1,11 @@
 // The totals of a usage report, as both sides see them.
 import type { Schemas } from '../api/client';
+import { gapsText } from '../format/gaps';
 import { seatNumber } from '../format/seats';
 import { dateText } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { countsText } from '../format/units';
+import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
 
 export function UsageTotals({ usage, grant }: { usage: Schemas['UsageSummary']; grant: Schemas['SiteGrant'] }) {
@@ -13,6 +15,8 @@ export function UsageTotals({ usage, grant }: { usage: Schemas['UsageSummary']; 
       ? [{ label, wrap: true, cell: (license: Schemas['TrueUp']) => countsText(license[member]) }]
       : [];
   return (
+    <>
+{usage.gaps && <Status tone="warn">{gapsText(usage.gaps)}</Status>}
     <Table
       label={period}
       rows={usage.licenses}
@@ -31,5 +35,6 @@ export function UsageTotals({ usage, grant }: { usage: Schemas['UsageSummary']; 
         ...counts('Used so far', 'meter_totals'),
       ]}
     />
+</>
   );
 }

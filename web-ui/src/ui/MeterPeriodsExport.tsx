@@ -18,6 +18,8 @@ const COLUMNS: Columns<Schemas['ClosedPeriod']> = [
   ['Overage', (row) => row.overage],
   ['Charged', (row) => row.charged],
   ['Not counted', (row) => row.not_counted],
+  ['Period', (row) => row.id],
+  ['Note', (row) => (row.may_be_invoiced ? 'incomplete; may be invoiced already' : row.complete ? '' : 'incomplete')],
 ];
 
 export function MeterPeriodsExport() {

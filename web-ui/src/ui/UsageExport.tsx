@@ -8,6 +8,7 @@ import { api, body, Problem } from '../api/client';
 import { type Customer, type License, readAll } from '../api/queries';
 import { codeFor } from '../format/code';
 import { csv } from '../format/csv';
+import { gapsText } from '../format/gaps';
 import {
   invoiceColumns,
   invoiceRows,
@@ -54,6 +55,7 @@ async function ofKind(license: License, query: { from: string; to: string }): Pr
 async function usageOf(customer: Customer, month: string) {
   const period = monthBounds(month);
   const deletedUntil = new Set<string>();
+  const lost = new Set<string>();
   const licenses = await readAll((cursor) =>
     body(api.GET('/api/v1/licenses', { params: { query: { customer: customer.id, limit: 200, cursor } } })),
   );
@@ -63,6 +65,7 @@ async function usageOf(customer: Customer, month: string) {
       const params = { path: { id: license.id }, query: { ...period, limit: 200, cursor } };
       const page = await body(api.GET('/api/v1/licenses/{id}/usage', { params }));
       if (page.kept_from && page.kept_from > period.from) deletedUntil.add(page.kept_from);
+      if (page.gaps) lost.add(gapsText(page.gaps));
       return page;
     });
     usage.push({
@@ -72,7 +75,7 @@ async function usageOf(customer: Customer, month: string) {
       ...(await ofKind(license, period)),
     });
   }
-  return { usage, missingUntil: [...deletedUntil].sort().at(-1) };
+  return { usage, lost, missingUntil: [...deletedUntil].sort().at(-1) };
 }
 
 export function UsageExport({ customer }: { customer: Customer }) {
@@ -80,13 +83,14 @@ export function UsageExport({ customer }: { customer: Customer }) {
   const save = async (month: string) => {
     setBusy(true);
     try {
-      const { usage, missingUntil } = await usageOf(customer, month);
+      const { usage, lost, missingUntil } = await usageOf(customer, month);
       const text = csv(invoiceRows(usage), invoiceColumns(customer, month));
       download(`usage-${codeFor(customer.name) || 'customer'}-${month}.csv`, new Blob([text], { type: 'text/csv' }));
       if (usage.some(({ seats }) => seats === undefined)) {
         const message = 'The number of seats in that month is not known for every license. Those cells are empty.';
         notifications.show({ color: 'orange', message });
       }
+      for (const text of lost) notifications.show({ color: 'orange', message: `${text} It is missing in the file.` });
       if (missingUntil) {
         const message = `Usage before ${dateText(missingUntil, UTC)} was deleted and is missing in the file.`;
         notifications.show({ color: 'orange', message });

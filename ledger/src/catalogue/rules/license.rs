@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::actor::Actor;
 use crate::catalogue::{
-    CreateLicense, Entitlements, License, LicenseSetting, LicenseStatus, Plan, PutLicense, UpdateLicense,
+    CreateLicense, Entitlements, License, LicenseSetting, LicenseStatus, Move, Plan, PutLicense, UpdateLicense,
 };
 use crate::id::{CustomerId, LicenseId, PlanId, SecretHash};
 use crate::ledger::Ledger;
@@ -219,11 +219,46 @@ impl Ledger {
                 "the license is granted to a site of its customer; create a new license for the other customer",
             ));
         }
+        if self.supports(Feature::Past) {
+            self.leave_customer(&license);
+        }
         license.customer = to;
         if self.is_redeemable(id) {
             self.change_license_settings(id, &[LicenseSetting::Redeemable(false)]);
         }
         Ok(self.change_license(license))
+    }
+
+    /// Leaves a license's past with its present customer.
+    fn leave_customer(&mut self, license: &License) {
+        self.update_periods(license.id);
+        if !self.is_redeemable(license.id) {
+            let first_customer = self.first_customer(license);
+            let (license, at) = (license.id, self.meta.at);
+            self.catalogue.moves.put(Move {
+                license,
+                at,
+                first_customer,
+            });
+        }
+    }
+
+    /// When the present customer got a license from another one.
+    pub fn moved_at(&self, license: LicenseId) -> Option<At> {
+        self.catalogue.moves.get(license).map(|row| row.at)
+    }
+
+    pub(crate) fn first_customer(&self, license: &License) -> CustomerId {
+        let row = self.catalogue.moves.get(license.id);
+        row.map_or(license.customer, |row| row.first_customer)
+    }
+
+    /// The licenses that have moved away from their first customer.
+    pub fn former_licenses_of(&self, customer: CustomerId) -> impl Iterator<Item = LicenseId> {
+        let moves = self.catalogue.moves.iter();
+        moves
+            .filter(move |row| row.first_customer == customer)
+            .map(|row| row.license)
     }
 
     /// A license that was not revoked and can therefore be changed.

@@ -8,7 +8,8 @@ use crate::by_hash::ByHash;
 use crate::catalogue::state::settings::Settings;
 use crate::catalogue::state::temporary::Temporary;
 use crate::catalogue::{
-    Customer, Dates, Entitlements, License, Plan, PlanSettings, Product, ResolvedLicense, SeatLimit, json_bytes, merge,
+    Customer, Dates, Entitlements, License, Move, Plan, PlanSettings, Product, ResolvedLicense, SeatLimit, json_bytes,
+    merge,
 };
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::row::rows::Rows;
@@ -22,6 +23,7 @@ pub(crate) struct Catalogue {
     pub(crate) plans: Rows<Plan>,
     pub(crate) customers: Rows<Customer>,
     pub(crate) licenses: Rows<License>,
+    pub(crate) moves: Rows<Move>,
     pub(crate) temporary: Temporary,
     pub(crate) settings: Settings,
     index: Index,

@@ -216,3 +216,13 @@ impl License {
         matches!(self.status, LicenseStatus::Revoked { .. })
     }
 }
+
+/// What a license keeps of its moves to other customers. A redemption is no such move.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Move {
+    pub license: LicenseId,
+    /// When the present customer got the license.
+    pub at: At,
+    /// The customer before the first move. The closed periods that do not name a customer belong to it.
+    pub first_customer: CustomerId,
+}

@@ -56,6 +56,11 @@ impl Ledger {
         self.epochs.iter().last()
     }
 
+    /// The epochs that began after a gap: what happened between their `continues_from` and `began_at` is not known.
+    pub fn gaps(&self) -> impl Iterator<Item = &Epoch> {
+        self.epochs.iter().filter(|it| it.cause.set_back_to().is_none())
+    }
+
     /// The date on which the epoch's first day will end if the cluster keeps running; `None` after that day. Operators
     /// have this day to repeat lost changes.
     pub fn unsettled_until(&self) -> Option<At> {

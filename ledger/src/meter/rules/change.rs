@@ -15,6 +15,7 @@ use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{already_exists, not_allowed, not_found};
 use crate::time::At;
 use crate::validate::{self, invalid};
+use crate::version::Feature;
 
 /// The most top-ups with a rest that one meter of a license can have. Each spend reads them.
 const UNSPENT_MAX: usize = 1_000;
@@ -119,8 +120,12 @@ impl Ledger {
             .and_then(|meter| meter.allowance)
             .filter(|_| self.unsettled_until().is_some());
         let used = &mut account.used;
-        let paid = allowance.map_or(0, |allowance| used.of_period.saturating_sub(allowance).min(most));
-        used.of_period -= paid;
+        let beyond = |amount: u64| allowance.map_or(0, |allowance| amount.saturating_sub(allowance).min(most));
+        let reported = beyond(used.of_period);
+        let repaired = used.charged_of_period * u64::from(self.supports(Feature::Past));
+        let paid = beyond(used.of_period + repaired);
+        used.of_period -= reported;
+        used.charged_of_period -= paid - reported;
         used.of_overage = used.of_overage.min(used.of_period);
         add(&mut used.of_top_ups, paid);
         self.meters.put_account(account);

@@ -104,15 +104,20 @@ impl Ledger {
         if portion.source == Source::Unlimited {
             return 0;
         }
-        for paid in self.settle_portion(draft, portion) {
-            let account = &mut draft.account;
+        let payers = self.settle_portion(draft, portion);
+        self.charge(draft, payers);
+        portion.amount
+    }
+
+    /// Counts use against the limit, and never as overage.
+    pub(super) fn charge(&mut self, Draft { account, .. }: &mut Draft, payers: Vec<Portion>) {
+        for paid in payers {
             add(&mut account.used.charged, paid.amount);
             if paid.source.is_of_period(account.period_no) {
                 add(&mut account.used.charged_of_period, paid.amount);
             }
             self.count_use(account, paid);
         }
-        portion.amount
     }
 
     /// Frees a held portion that was used, and returns what pays for it. A top-up or overage that has not ended pays
@@ -128,7 +133,7 @@ impl Ledger {
     }
 
     /// What pays for an amount now. What is not free is still counted, but never as overage.
-    fn payers(&self, draft: &Draft, amount: u64) -> Vec<Portion> {
+    pub(super) fn payers(&self, draft: &Draft, amount: u64) -> Vec<Portion> {
         let mut paid = split_off_first(&mut self.free(draft), amount);
         paid.push(Portion {
             source: Source::Allowance(draft.account.period_no),

@@ -150,21 +150,25 @@ impl Ledger {
         let growth = report.total.saturating_sub(hold.total);
         let covered = split_off_first(&mut hold.portions, growth);
         let above = growth - sum(&covered);
-        let mut paid = Vec::new();
-        for portion in covered {
-            paid.extend(self.book_held(draft, portion));
-        }
-        let booked = if draft.is_unlimited() {
-            above
+        let (mut paid, mut only_shown) = (Vec::new(), report.not_counted.saturating_sub(hold.not_counted));
+        if self.awaits_repair(hold) {
+            only_shown += self.book_repair(draft, hold, covered, above);
         } else {
-            above.min(hold.leeway)
-        };
-        if booked > 0 {
-            paid.extend(self.book(draft, booked));
+            for portion in covered {
+                paid.extend(self.book_held(draft, portion));
+            }
+            let booked = if draft.is_unlimited() {
+                above
+            } else {
+                above.min(hold.leeway)
+            };
+            if booked > 0 {
+                paid.extend(self.book(draft, booked));
+            }
+            only_shown += above - booked;
+            hold.leeway = hold.leeway.saturating_sub(booked);
         }
-        let only_shown = above - booked + report.not_counted.saturating_sub(hold.not_counted);
         add(&mut draft.account.used.not_counted, only_shown);
-        hold.leeway = hold.leeway.saturating_sub(booked);
         hold.total += growth;
         hold.not_counted = hold.not_counted.max(report.not_counted);
         hold.sequence = hold.sequence.max(report.sequence);
@@ -331,7 +335,7 @@ impl Ledger {
 }
 
 impl Draft {
-    fn is_unlimited(&self) -> bool {
+    pub(super) fn is_unlimited(&self) -> bool {
         self.meter.is_some_and(|meter| meter.allowance.is_none())
     }
 }

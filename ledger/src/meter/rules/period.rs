@@ -9,7 +9,7 @@ use crate::actor::Actor;
 use crate::audit::AuditEvent;
 use crate::id::{LicenseId, MeterId, PlanId};
 use crate::ledger::Ledger;
-use crate::meter::{AMOUNT_MAX, Meter, MeterAccount, MeterEvent, Period, PeriodUse};
+use crate::meter::{AMOUNT_MAX, ClosedWith, Meter, MeterAccount, MeterEvent, Period, PeriodUse};
 use crate::time::At;
 use crate::version::Feature;
 
@@ -80,7 +80,7 @@ impl Ledger {
     pub(crate) fn draft(&mut self, license: LicenseId, name: &Arc<str>) -> Draft {
         let (draft, ended) = self.draft_now(license, name);
         if let Some(ended) = ended {
-            self.record_meter(&ended, MeterEvent::PeriodClosed { plan: ended.plan });
+            self.record_closing(&ended);
         }
         draft
     }
@@ -124,7 +124,7 @@ impl Ledger {
             let earlier = earlier.filter(|_| stored.is_some_and(|it| it.period_no < open.account.period_no));
             for ended in earlier.iter().chain([&open]) {
                 if ended.account.used != PeriodUse::default() {
-                    self.record_meter(ended, MeterEvent::PeriodClosed { plan: ended.plan });
+                    self.record_closing(ended);
                 }
             }
             let mut account = open.account;
@@ -135,6 +135,21 @@ impl Ledger {
             account.begin_period();
             self.meters.put_account(account);
         }
+    }
+
+    fn record_closing(&mut self, ended: &Draft) {
+        let (Draft { account, .. }, plan) = (ended, ended.plan);
+        let event = if self.supports(Feature::Past) {
+            let customer = self
+                .license(account.license)
+                .expect("licenses are never removed")
+                .customer;
+            let period = account.period;
+            MeterEvent::PeriodClosedWith(ClosedWith { customer, plan, period })
+        } else {
+            MeterEvent::PeriodClosed { plan }
+        };
+        self.record_meter(ended, event);
     }
 
     pub(crate) fn record_meter(&mut self, draft: &Draft, event: MeterEvent) {
@@ -154,6 +169,8 @@ impl Ledger {
         let ahead = self.meters.accounts.iter().filter(|account| account.changed_at > to);
         for mut account in ahead.cloned().collect::<Vec<_>>() {
             let (from, until) = self.period_around(account.license, account.period, to);
+            // The wrong clock may have closed a period that began at `from`, and a start identifies its period.
+            let from = if self.supports(Feature::Past) { to } else { from };
             (account.from, account.until, account.changed_at) = (account.from.min(from), until, to);
             account.days.retain(|day, _| *day <= to.day());
             self.meters.put_account(account);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::id::{HoldId, HolderKey, LicenseId, MeterId, TopUpId};
 use crate::ledger::Ledger;
-use crate::meter::{Balance, Hold, Meter, MeterAccount, TopUp};
+use crate::meter::{Balance, ClosedWith, Hold, Meter, MeterAccount, MeterEvent, Period, TopUp};
 use crate::time::At;
 
 impl Ledger {
@@ -36,6 +36,24 @@ impl Ledger {
     pub fn taken_of_period(&self, license: LicenseId, meter: &Arc<str>) -> u64 {
         let account = self.license(license).map(|_| self.draft_now(license, meter).0.account);
         account.map_or(0, |it| it.taken())
+    }
+
+    /// Whether a period with use has ended by this time, and waits for the tick that closes it.
+    pub fn has_unclosed_period(&self, at: At) -> bool {
+        self.meters.ended_period(at).is_some()
+    }
+
+    /// What the license had when the period of this event ended; `None` if the event closes no period.
+    pub fn closed_with(&self, license: LicenseId, meter: &str, event: &MeterEvent) -> Option<ClosedWith> {
+        match *event {
+            MeterEvent::PeriodClosedWith(with) => Some(with),
+            MeterEvent::PeriodClosed { plan } => Some(ClosedWith {
+                customer: self.first_customer(self.license(license)?),
+                plan,
+                period: (self.plan_settings(plan).meters.get(meter)).map_or(Period::Never, |it| it.period),
+            }),
+            MeterEvent::Reached { .. } | MeterEvent::HoldCharged { .. } => None,
+        }
     }
 
     /// The stored row of a meter. Its period may have ended; [`Self::balance`] is always current.

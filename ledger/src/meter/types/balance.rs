@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{HoldId, PlanId};
+use crate::id::{CustomerId, HoldId, PlanId};
+use crate::meter::Period;
 use crate::time::At;
 
 /// One meter of one license at one moment. Answers, refusals, pages and closed periods all show these figures.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Balance {
     pub meter: Arc<str>,
     /// The start of the period.
@@ -19,7 +20,7 @@ pub struct Balance {
     pub allowance: Option<u64>,
     /// What was reported or charged in the period.
     pub used: u64,
-    /// The part of `used` that was held and never settled.
+    /// The part of `used` that was held and never settled, or reported again after a restore.
     pub charged: u64,
     /// The part of `used` that top-ups have paid.
     pub of_top_ups: u64,
@@ -35,12 +36,29 @@ pub struct Balance {
 }
 
 /// What the audit log records about a meter. A single use is never recorded.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum MeterEvent {
-    /// A period with use has ended, with this plan. Its figures never change.
+    /// Up to cluster version 5: like [`Self::PeriodClosedWith`], with only the plan.
     PeriodClosed { plan: PlanId },
     /// This share of the allowance and the top-ups is used: 80 or 100 percent.
     Reached { percent: u8 },
     /// A hold ended without being settled.
     HoldCharged { hold: HoldId, amount: u64 },
+    /// A period with use has ended. Its figures never change.
+    PeriodClosedWith(ClosedWith),
+}
+
+/// What a license had when one of its periods ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct ClosedWith {
+    pub customer: CustomerId,
+    pub plan: PlanId,
+    /// The kind of period.
+    pub period: Period,
+}
+
+impl MeterEvent {
+    pub const fn closes_period(&self) -> bool {
+        matches!(self, Self::PeriodClosed { .. } | Self::PeriodClosedWith(_))
+    }
 }

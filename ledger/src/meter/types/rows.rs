@@ -78,7 +78,7 @@ pub struct PeriodUse {
     pub late_overage: u64,
     /// The part of the use that top-ups have paid.
     pub of_top_ups: u64,
-    /// What was held and never settled.
+    /// What was held and never settled, or reported again after a restore. It is never overage.
     pub charged: u64,
     /// The part of `charged` that this period has paid.
     pub charged_of_period: u64,

@@ -3,7 +3,7 @@
 
 use crate::audit::AuditEvent;
 use crate::command::About;
-use crate::id::{LicenseId, PlanId};
+use crate::id::{CustomerId, LicenseId, PlanId};
 use crate::meter::MeterEvent;
 
 /// A topic to search for.
@@ -25,12 +25,16 @@ pub enum Topic {
     Sharing(LicenseId),
     /// Sessions of a license that outlasted an outage without a later heartbeat.
     Unconfirmed(LicenseId),
-    /// Closed periods of the meters of all licenses.
-    Periods,
+    /// Closed periods of the meters of all licenses, up to cluster version 5. They do not name their customer.
+    OlderPeriods,
     /// Closed periods of the meters of a license.
     PeriodsOf(LicenseId),
     /// Meters of all licenses that have reached 80 or 100 percent.
     LowMeters,
+    /// All later closed periods.
+    Periods,
+    /// Those of them that ended with a customer.
+    PeriodsOfCustomer(CustomerId),
 }
 
 impl Topic {
@@ -48,9 +52,11 @@ impl Topic {
             Self::Activations(license) => (6, *license.as_bytes()),
             Self::Sharing(license) => (7, *license.as_bytes()),
             Self::Unconfirmed(license) => (8, *license.as_bytes()),
-            Self::Periods => (9, [0; 16]),
+            Self::OlderPeriods => (9, [0; 16]),
             Self::PeriodsOf(license) => (10, *license.as_bytes()),
             Self::LowMeters => (11, [0; 16]),
+            Self::Periods => (12, [0; 16]),
+            Self::PeriodsOfCustomer(customer) => (13, *customer.as_bytes()),
         };
         let mut bytes = [0; Self::BYTES];
         bytes[0] = kind;
@@ -72,7 +78,16 @@ impl Topic {
                 license,
                 event: MeterEvent::PeriodClosed { .. },
                 ..
-            } => vec![Self::Periods, Self::PeriodsOf(*license)],
+            } => vec![Self::OlderPeriods, Self::PeriodsOf(*license)],
+            AuditEvent::Meter {
+                license,
+                event: MeterEvent::PeriodClosedWith(with),
+                ..
+            } => vec![
+                Self::Periods,
+                Self::PeriodsOf(*license),
+                Self::PeriodsOfCustomer(with.customer),
+            ],
             AuditEvent::Meter {
                 event: MeterEvent::Reached { .. },
                 ..
@@ -111,8 +126,10 @@ mod tests {
         assert_eq!(key(Topic::Activations(license)), (6, 7));
         assert_eq!(key(Topic::Sharing(license)), (7, 7));
         assert_eq!(key(Topic::Unconfirmed(license)), (8, 7));
-        assert_eq!(key(Topic::Periods), (9, 0));
+        assert_eq!(key(Topic::OlderPeriods), (9, 0));
         assert_eq!(key(Topic::PeriodsOf(license)), (10, 7));
         assert_eq!(key(Topic::LowMeters), (11, 0));
+        assert_eq!(key(Topic::Periods), (12, 0));
+        assert_eq!(key(Topic::PeriodsOfCustomer(CustomerId::from_bytes([8; 16]))), (13, 8));
     }
 }

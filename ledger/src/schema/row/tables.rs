@@ -66,6 +66,7 @@ macro_rules! tables {
             52 "explanations" Explanations since V6: answer::Explanation(request: RequestId) in answers.explanations, sum unhashed;
             53 "statements" Statements since V6: sale::StatementsOfLicense(license: LicenseId) in sales.statements;
             54 "last_changes" LastChanges since V6: sale::LastChange(license: LicenseId) in sales.last_changes;
+            55 "moves" Moves since V6: catalogue::Move(license: LicenseId) in catalogue.moves;
         }
     };
 }

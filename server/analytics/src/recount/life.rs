@@ -278,6 +278,7 @@ impl Life {
             opening,
             events,
             complete: true,
+            gaps: Vec::new(),
             kept_from: None,
             erased_at: None,
             seats_while_valid: None,

@@ -11,9 +11,11 @@ use ledger::actor::Actor;
 use ledger::catalogue::License;
 use ledger::cluster::{Scope, Shop};
 use ledger::command::{Command, Proposal, Request};
+use ledger::id::LicenseId;
 use ledger::id::{ApiTokenId, CustomerId, LoginId, PersonId};
 use ledger::outcome::{Outcome, Rejection};
 use ledger::people::{Person, Role};
+use ledger::time::At;
 use pasted::Fault;
 use raft::ProposeError;
 use usher_node::documents::Transaction;
@@ -199,6 +201,11 @@ impl Caller {
     pub fn sees_license(&self, ledger: &Ledger, license: &License) -> bool {
         self.customer()
             .is_none_or(|own| own == license.customer && !ledger.is_redeemable(license.id))
+    }
+
+    /// The time from which the caller may see who has used a license. Earlier users were those of another customer.
+    pub fn sees_users_from(&self, ledger: &Ledger, license: LicenseId) -> Option<At> {
+        self.customer().and(ledger.moved_at(license))
     }
 
     /// The only shop for which the caller may state sales, if there is such a limit.

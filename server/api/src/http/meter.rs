@@ -110,9 +110,9 @@ pub struct Balance {
     overage: u64,
     /// How much more overage is allowed; `null` if that has no limit.
     overage_left: Option<u64>,
-    /// The part of `used` that was held and never settled. It is never overage.
+    /// The part of `used` that was held and never settled, or reported again after a restore. It is never overage.
     charged: u64,
-    /// Costs beyond twice their reservation. They are not a part of `used`.
+    /// Costs beyond twice their reservation, and use that may belong to an earlier period. They are not a part of `used`.
     not_counted: u64,
     /// The start of the period.
     started_at: Timestamp,

@@ -11,6 +11,7 @@ pub mod counts;
 pub mod document;
 pub mod email_text;
 pub mod extract;
+pub mod gap;
 pub mod id;
 pub mod license_refusal;
 pub mod link;

@@ -15,6 +15,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
 use utoipa::{PartialSchema, ToSchema};
 
+use super::gap::Gap;
 use super::id::Id;
 use super::problem::ApiError;
 use super::text::{digits, read_text};
@@ -59,6 +60,10 @@ pub struct PastPage<T> {
     pub next_cursor: Option<String>,
     /// The start of the stored history; older records were deleted. `null` if nothing was deleted.
     pub kept_from: Option<Timestamp>,
+    /// The times whose history a restore has lost. Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    pub gaps: Vec<Gap>,
 }
 
 /// The maximum number of items per page, 1 to 200.

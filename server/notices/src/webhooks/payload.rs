@@ -6,14 +6,15 @@ use std::sync::Arc;
 use ledger::Ledger;
 use ledger::audit::{AuditEvent, LeafV1, Topic};
 use ledger::command::Command;
-use ledger::id::{ActivationNo, CustomerId, LicenseId};
-use ledger::meter::MeterEvent;
+use ledger::id::{ActivationNo, CustomerId, LicenseId, Seq};
+use ledger::meter::{self, MeterEvent};
 use ledger::outcome::Rejection;
 use ledger::sharing::Counter;
 use ledger::time::Hour;
 use serde_json::{Value, json};
 use usher_api::Timestamp;
 use usher_api::counting::{Count, LicenseKind};
+use usher_api::http::gap::PeriodIdentity;
 use usher_api::http::meter::Balance;
 use usher_licenses::catalogue::license_status::Status;
 use usher_licenses::licenses::unused::is_unused;
@@ -32,7 +33,9 @@ pub(super) enum Subject {
     /// An activation, with the cause of its end if it has ended.
     Activation(LicenseId, ActivationNo, Option<&'static str>),
     /// A meter: the index of its audit record, the recorded balance, and the percentage that it has reached.
-    Meter(LicenseId, u64, Box<Balance>, Option<u8>),
+    Meter(LicenseId, u64, Box<meter::Balance>, u8),
+    /// A closed period: the command that closed it, and its record.
+    Period(LicenseId, Seq, Box<meter::Balance>, MeterEvent),
 }
 
 /// An event without its data.
@@ -85,15 +88,18 @@ impl Occurrence {
                 license,
                 balance,
                 event,
-            } => {
-                let (kind, percent) = match event {
-                    MeterEvent::Reached { percent } => (EventType::MeterLow, Some(*percent)),
-                    MeterEvent::PeriodClosed { .. } => (EventType::MeterPeriodClosed, None),
-                    MeterEvent::HoldCharged { .. } => return None,
-                };
-                let balance = Box::new(balance.as_ref().into());
-                (kind, Subject::Meter(*license, leaf.index, balance, percent), seq)
-            }
+            } => match event {
+                MeterEvent::Reached { percent } => {
+                    let subject = Subject::Meter(*license, leaf.index, balance.clone(), *percent);
+                    (EventType::MeterLow, subject, seq)
+                }
+                // The event's id follows from the period alone, so that it is the same after a restore.
+                MeterEvent::PeriodClosed { .. } | MeterEvent::PeriodClosedWith(_) => {
+                    let subject = Subject::Period(*license, leaf.seq, balance.clone(), event.clone());
+                    (EventType::MeterPeriodClosed, subject, 0)
+                }
+                MeterEvent::HoldCharged { .. } => return None,
+            },
             AuditEvent::Changed { command } => {
                 let license = || changed_license(&leaf.event);
                 match command {
@@ -184,11 +190,20 @@ impl Occurrence {
             }
             Subject::Meter(id, record, balance, percent) => {
                 let mut data = license(ledger, id)?;
-                data["meter"] = json!(balance);
-                if let Some(percent) = percent {
-                    data["percent"] = json!(percent);
-                }
+                data["meter"] = json!(Balance::from(&*balance));
+                data["percent"] = json!(percent);
                 (format!("{id} {record}"), data)
+            }
+            Subject::Period(id, by, balance, event) => {
+                let with = ledger.closed_with(id, &balance.meter, &event)?;
+                let period = PeriodIdentity::of(ledger, id, with.period, &balance, by);
+                let mut data = license(ledger, id)?;
+                data["customer"] = json!(with.customer.to_string());
+                data["customer_reference"] = json!(ledger.customer(with.customer)?.reference);
+                data["plan"] = json!(ledger.plan(with.plan)?.code);
+                data["meter"] = json!(Balance::from(&*balance));
+                data["period"] = json!(period);
+                (period.id, data)
             }
             Subject::Customer(id) => (id.to_string(), customer(ledger, id)?),
             Subject::Activation(license, no, cause) => (no.name(), activation(ledger, license, no, cause)?),

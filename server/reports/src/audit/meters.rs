@@ -6,7 +6,7 @@ use usher_api::Timestamp;
 pub(super) fn happened(balance: &ledger::meter::Balance, event: &MeterEvent) -> String {
     let meter = &balance.meter;
     match event {
-        MeterEvent::PeriodClosed { .. } => {
+        MeterEvent::PeriodClosed { .. } | MeterEvent::PeriodClosedWith(_) => {
             format!("{meter}: {} used, {} of them overage", balance.used, balance.overage)
         }
         MeterEvent::Reached { percent } => format!("{meter}: {percent} % used"),

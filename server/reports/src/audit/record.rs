@@ -152,7 +152,7 @@ pub(crate) enum EventKind {
 impl EventKind {
     pub(super) const fn of_meter(event: &MeterEvent) -> Self {
         match event {
-            MeterEvent::PeriodClosed { .. } => Self::PeriodClosed,
+            MeterEvent::PeriodClosed { .. } | MeterEvent::PeriodClosedWith(_) => Self::PeriodClosed,
             MeterEvent::Reached { .. } => Self::MeterLow,
             MeterEvent::HoldCharged { .. } => Self::HoldCharged,
         }

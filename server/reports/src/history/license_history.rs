@@ -91,6 +91,12 @@ pub(crate) async fn with_sites(
             others.add_seats(Arc::make_mut(&mut history), &seats);
         }
     }
+    let gaps = api
+        .cluster()
+        .ledger(|ledger| known::lost(ledger, license, history.period));
+    if !gaps.is_empty() {
+        Arc::make_mut(&mut history).gaps = gaps;
+    }
     if !at_site.is_empty() {
         hours::add_to(Arc::make_mut(&mut history), &at_site);
     }
@@ -217,6 +223,7 @@ async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At
         opening: Vec::new(),
         events: changes.iter().map(|it| it.event(SeatLimit::seats)).collect(),
         complete,
+        gaps: Vec::new(),
         erased_at,
         kept_from: Some(kept_from).filter(|from| *from > At::default()),
         seats_while_valid: None,

@@ -7,6 +7,7 @@ use axum::Json as Answer;
 use axum::extract::State;
 use ledger::Ledger;
 use ledger::history::Refusal;
+use ledger::history::days_before;
 use ledger::id::{LicenseId, ProductId};
 use ledger::time::{At, Hour};
 use serde::Serialize;
@@ -14,6 +15,7 @@ use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::counting::{Total, Totals};
 use usher_api::http::extract::NoQuery;
+use usher_api::http::gap::Gap;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::sort_key::SortKey;
@@ -51,6 +53,10 @@ pub(crate) struct Summary {
     days: Vec<PeakDay>,
     /// The start of the past hours that are included in peaks and refusals. `null` until this node has read them.
     counted_from: Option<Timestamp>,
+    /// The times whose history a restore has lost. Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    gaps: Vec<Gap>,
 }
 
 /// Current and past use of seats.
@@ -237,6 +243,7 @@ pub(crate) async fn get_summary(
         refusals: refusals(&api, &sums, at).await?,
         days,
         counted_from: counted_from.map(Timestamp),
+        gaps: (api.cluster()).ledger(|ledger| Gap::within(ledger, Some(Timestamp(days_before(at, 30))), None)),
     }))
 }
 

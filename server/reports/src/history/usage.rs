@@ -15,6 +15,7 @@ use usher_analytics::peaks::peaks;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
 use usher_api::http::extract::{InPath, Query};
+use usher_api::http::gap::Gap;
 use usher_api::http::page::{Limit, PastPage, read_cursor};
 use usher_api::http::problem::ApiError;
 use usher_api::http::text::digits;
@@ -24,6 +25,7 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::license_history::{PERIOD_MAX, calculate};
 use super::unconfirmed;
+use crate::sites::known;
 use crate::state::ReportsApi;
 
 /// Milliseconds per hour.
@@ -157,7 +159,12 @@ pub(crate) async fn get_usage(
         let item = items.entry(hour).or_insert_with(unused);
         *item.refusals_counted.entry(reason.name()).or_default() += calls;
     }
-    Ok(Answer(page(items.into_iter().collect(), query.limit, kept_from)))
+    let asked = Period {
+        from: begin(from),
+        to: begin(to),
+    };
+    let gaps = api.cluster().ledger(|ledger| known::lost(ledger, license, asked));
+    Ok(Answer(page(items.into_iter().collect(), query.limit, kept_from, &gaps)))
 }
 
 /// The ledger counts the seats of sessions that only an outage kept alive. Where it has, the peaks of the history are
@@ -191,7 +198,7 @@ async fn leave_out_outages(
     Ok(())
 }
 
-fn page(mut items: Vec<(Hour, UsageHour)>, limit: Limit, kept_from: At) -> PastPage<UsageHour> {
+fn page(mut items: Vec<(Hour, UsageHour)>, limit: Limit, kept_from: At, gaps: &[Period]) -> PastPage<UsageHour> {
     let more = items.len() > limit.get();
     items.truncate(limit.get());
     let next_cursor = items.last().filter(|_| more).map(|(hour, _)| hour.get().to_string());
@@ -199,5 +206,6 @@ fn page(mut items: Vec<(Hour, UsageHour)>, limit: Limit, kept_from: At) -> PastP
         items: items.into_iter().map(|(_, hour)| hour).collect(),
         next_cursor,
         kept_from: since(kept_from),
+        gaps: gaps.iter().map(|gap| Gap::new(gap.from, gap.to)).collect(),
     }
 }

@@ -9,6 +9,7 @@ use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::Query;
+use usher_api::http::gap::Gap;
 use usher_api::http::id;
 use usher_api::http::page::{Limit, PastPage, read_cursor};
 use usher_api::http::problem::ApiError;
@@ -86,10 +87,19 @@ pub(crate) async fn list_refusals(
         host: query.host.as_deref().unwrap_or_default(),
     };
     let found = walk::rows(file, topics, range, filter, query.limit.get()).await?;
-    let shown = |ledger: &Ledger| found.rows.iter().filter_map(|row| Refusal::of(ledger, row)).collect();
+    let shown = |ledger: &Ledger| {
+        let is_seen = |row: &&walk::Row| caller.sees_users_from(ledger, row.last.license) <= Some(row.last.at);
+        found
+            .rows
+            .iter()
+            .filter(is_seen)
+            .filter_map(|row| Refusal::of(ledger, row))
+            .collect()
+    };
     Ok(Answer(PastPage {
         items: api.cluster().ledger(shown),
         next_cursor: found.next.map(|next| next.to_string()),
         kept_from: since(kept_from),
+        gaps: api.cluster().ledger(|ledger| Gap::within(ledger, query.from, query.to)),
     }))
 }

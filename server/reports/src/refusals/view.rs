@@ -91,7 +91,9 @@ pub(crate) async fn get_refusal(
     let refused = named(&api, file, name(&text)).await?.ok_or_else(not_found)?;
     let is_seen = |ledger: &Ledger| {
         let license = ledger.license(refused.license);
-        refused.at >= ledger.kept_from().sessions && license.is_some_and(|license| caller.sees_license(ledger, license))
+        refused.at >= ledger.kept_from().sessions
+            && caller.sees_users_from(ledger, refused.license) <= Some(refused.at)
+            && license.is_some_and(|license| caller.sees_license(ledger, license))
     };
     if !api.cluster().ledger(is_seen) {
         return Err(not_found());

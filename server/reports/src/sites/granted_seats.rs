@@ -1,4 +1,4 @@
-//! The seats that a site had under earlier grants, so that its report does not show paid use as overage.
+//! The seats that a site had in each hour, with which its report compares that hour's peak.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,16 +15,21 @@ use usher_node::signer::seconds;
 use crate::history::period_records::scan_changes;
 use crate::history::sharing::plan;
 
-/// The seats beyond those of `license` that its pools have or had since `from`, as additions with their ends.
+/// The seats of the plans that some pools had, from each change on.
+pub struct GrantedSeats(pub(super) BTreeMap<At, u32>);
+
+impl GrantedSeats {
+    /// The most seats between two times. So a reduction counts from the next hour, and more seats from their arrival.
+    pub(super) fn most(&self, from: At, to: At) -> Option<u32> {
+        let at_start = self.0.range(..=from).next_back();
+        self.0.range(from..=to).chain(at_start).map(|(_, seats)| *seats).max()
+    }
+}
+
+/// For a vendor of cluster version 5: the seats beyond those of `license` that its pools have or had since `from`.
 ///
-/// A report can only say that seats ended. So each hour gets the most seats that the pools had then or later.
-pub async fn additions(
-    api: &Api,
-    license: &GrantedLicense,
-    pools: &[LicenseId],
-    from: At,
-) -> Result<Vec<GrantedAddition>, ApiError> {
-    let history = history(api, pools).await?;
+/// Its reports can only say that seats ended. So each hour gets the most seats that the pools had then or later.
+pub fn additions(GrantedSeats(history): &GrantedSeats, license: &GrantedLicense, from: At) -> Vec<GrantedAddition> {
     let changes = history.values().zip(history.keys().skip(1));
     let mut until: Vec<_> = changes
         .filter(|(_, end)| **end > from)
@@ -50,11 +55,10 @@ pub async fn additions(
             });
         }
     }
-    Ok(additions)
+    additions
 }
 
-/// The seats of the plans that the pools had, from each change on.
-async fn history(api: &Api, pools: &[LicenseId]) -> Result<BTreeMap<At, u32>, ApiError> {
+pub async fn read(api: &Api, pools: &[LicenseId]) -> Result<GrantedSeats, ApiError> {
     let size = api.cluster().ledger(Ledger::audit_size);
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
     let mut topics: Vec<Topic> = pools.iter().copied().map(Topic::License).collect();
@@ -86,5 +90,5 @@ async fn history(api: &Api, pools: &[LicenseId]) -> Result<BTreeMap<At, u32>, Ap
         history.insert(leaf.at, all.fold(0, u32::saturating_add));
     };
     scan_changes(file, topics, size, follow).await?;
-    Ok(history)
+    Ok(GrantedSeats(history))
 }

@@ -6,11 +6,14 @@ use ledger::Ledger;
 use ledger::document::{Collection, DocumentKey};
 use ledger::id::{DocumentId, LicenseId};
 use ledger::time::{At, Hour, Span};
+use ledger::version::Feature;
 use raft::Cluster;
 use serde::{Deserialize, Serialize};
 use trust::UsedHour;
 use usher_analytics::history::{Event, History, What};
 use usher_node::documents::{self, Document, Stored, Transaction, id_of};
+
+use super::granted_seats::GrantedSeats;
 
 const HOUR_MS: u64 = 3_600_000;
 
@@ -62,14 +65,27 @@ impl Total {
 
     /// Returns the hours with usage up to `end`. A peak is that of all pools combined, which can be less than the sum
     /// of the pools' peaks.
-    pub(super) fn hours(mut self, end: At) -> Vec<UsedHour> {
+    pub(super) fn hours(mut self, end: At, granted: &GrantedSeats) -> Vec<UsedHour> {
+        let mut exceeded = BTreeMap::<u32, u32>::new();
         for (from, to, seats) in levels(std::mem::take(&mut self.changes), end) {
             for hour in Hour::of(from).get()..=Hour::of(to).get() {
                 let used = self.hour(hour);
                 used.peak = used.peak.max(seats);
+                let start = start_of(used);
+                let over = granted
+                    .most(start, from.max(start))
+                    .map_or(0, |most| seats.saturating_sub(most));
+                let most = exceeded.entry(hour).or_default();
+                *most = over.max(*most);
             }
         }
-        self.hours.into_values().collect()
+        let with_seats = |used: UsedHour| {
+            let (start, over) = (start_of(&used), exceeded.get(&used.hour).filter(|over| **over > 0));
+            let most = || granted.most(start, start.after(Span::from_ms(HOUR_MS - 1)));
+            let seats = over.map(|over| used.peak - over).or_else(most);
+            UsedHour { seats, ..used }
+        };
+        self.hours.into_values().map(with_seats).collect()
     }
 
     fn hour(&mut self, hour: u32) -> &mut UsedHour {
@@ -78,6 +94,7 @@ impl Total {
             peak: 0,
             sessions: 0,
             refused: 0,
+            seats: None,
         })
     }
 }
@@ -104,6 +121,9 @@ pub(super) fn levels(mut changes: Vec<(At, i64)>, end: At) -> impl Iterator<Item
 #[derive(Default, Serialize, Deserialize)]
 struct Block {
     hours: BTreeMap<u32, [u32; 3]>,
+    /// By how many the use exceeded the seats, for the hours in which it did. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    exceeded: BTreeMap<u32, u32>,
 }
 
 impl Document for Block {
@@ -128,15 +148,21 @@ pub(super) fn import(ledger: &Ledger, license: LicenseId, number: u32, hours: &[
             known[1].max(used.sessions),
             known[2].max(used.refused),
         ];
+        let over = used.seats.map_or(0, |seats| used.peak.saturating_sub(seats));
+        if over > 0 && ledger.supports(Feature::Past) {
+            let known = block.exceeded.entry(used.hour).or_default();
+            *known = over.max(*known);
+        }
     }
     let newest = block.hours.keys().next_back().map(|hour| hour / BLOCK_HOURS);
     block.hours.retain(|hour, _| Some(hour / BLOCK_HOURS) == newest);
+    block.exceeded.retain(|hour, _| block.hours.contains_key(hour));
     let mut transaction = Transaction::default();
     transaction.put(id, revision, &block);
     transaction
 }
 
-/// The imported hours of a license, in no order.
+/// The imported hours of a license, in no order. An hour has its seats only if its peak exceeded them.
 pub(crate) fn imported(cluster: &Cluster, license: LicenseId) -> Vec<UsedHour> {
     let key = |block| DocumentKey {
         collection: Block::COLLECTION,
@@ -144,18 +170,19 @@ pub(crate) fn imported(cluster: &Cluster, license: LicenseId) -> Vec<UsedHour> {
     };
     let keys: Vec<_> = (0..BLOCKS).map(key).collect();
     let rows: Vec<_> = cluster.ledger(|ledger| keys.iter().filter_map(|key| ledger.document(*key).cloned()).collect());
-    let hours = rows
-        .iter()
-        .filter_map(Stored::<Block>::decode)
-        .flat_map(|block| block.value.hours);
-    hours
-        .map(|(hour, [peak, sessions, refused])| UsedHour {
-            hour,
-            peak,
-            sessions,
-            refused,
-        })
-        .collect()
+    let hours = |Block { hours, exceeded }| {
+        hours
+            .into_iter()
+            .map(move |(hour, [peak, sessions, refused])| UsedHour {
+                hour,
+                peak,
+                sessions,
+                refused,
+                seats: exceeded.get(&hour).map(|over| peak.saturating_sub(*over)),
+            })
+    };
+    let blocks = rows.iter().filter_map(Stored::<Block>::decode);
+    blocks.flat_map(|block| hours(block.value)).collect()
 }
 
 /// Adds imported hours to a history, as if each peak had lasted the whole hour.
@@ -203,6 +230,7 @@ mod tests {
             opening: Vec::new(),
             events,
             complete: true,
+            gaps: Vec::new(),
             kept_from: None,
             erased_at: None,
             seats_while_valid: None,
@@ -220,10 +248,23 @@ mod tests {
             );
         }
         let mut vendor = history(Vec::new());
-        add_to(&mut vendor, &total.hours(minute(300)));
+        add_to(&mut vendor, &total.hours(minute(300), &GrantedSeats(BTreeMap::new())));
         assert_eq!(
             peaks(&vendor).iter().map(|hour| hour.peak).collect::<Vec<_>>(),
             [1, 2, 1, 1, 0]
         );
+    }
+
+    #[test]
+    fn use_is_compared_with_the_seats_of_its_time() {
+        let used = [(10, 4), (20, -4), (70, 3), (80, -3), (100, 5), (190, -5)];
+        let total = Total {
+            changes: used.map(|(at, change)| (minute(at), change)).into(),
+            ..Total::default()
+        };
+        let granted = [(0, 2), (90, 6), (130, 4)].map(|(at, seats)| (minute(at), seats));
+        let hours = total.hours(minute(300), &GrantedSeats(granted.into()));
+        let over = hours.iter().map(|it| it.peak.saturating_sub(it.seats.unwrap()));
+        assert_eq!(over.collect::<Vec<_>>(), [2, 1, 0, 1]);
     }
 }

@@ -10,6 +10,8 @@ use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use trust::UsedHour;
 use usher_analytics::history::{History, Period, What};
+use usher_api::http::gap::Gap;
+use usher_api::http::time::Timestamp;
 use usher_node::documents::{self, Document, Transaction};
 
 use super::at_site::active_beside;
@@ -41,6 +43,9 @@ struct Reported {
     /// report.
     #[serde(default)]
     together: Vec<(LicenseId, At)>,
+    /// The times that the site has lost by a restore. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    gaps: Vec<(At, At)>,
 }
 
 impl Document for Reported {
@@ -55,6 +60,7 @@ pub(super) fn import(
     ledger: &Ledger,
     (site, license): (&str, LicenseId),
     period: Period,
+    gaps: &[Period],
     has_days: bool,
 ) -> Transaction {
     let stored = documents::get::<Reported>(ledger, id_of(license));
@@ -67,12 +73,43 @@ pub(super) fn import(
         *until = period.to.max(*until);
     }
     reported.together = together.into_iter().collect();
+    // An earlier report can have what the site has lost since.
+    let known: Vec<_> = (reported.seats.iter()).map(|&(from, to)| Period { from, to }).collect();
+    let lost = gaps.iter().flat_map(|gap| gap.without(&known));
+    let present: Vec<_> = period.without(gaps).collect();
+    let before = std::mem::take(&mut reported.gaps).into_iter();
+    let still_lost = before.flat_map(|(from, to)| Period { from, to }.without(&present));
+    for gap in lost.chain(still_lost).filter(|gap| gap.from < gap.to) {
+        add(&mut reported.gaps, gap);
+    }
     add(&mut reported.seats, period);
     if has_days {
         add(&mut reported.days, period);
     }
     transaction.put(id_of(license), revision, &reported);
     transaction
+}
+
+/// The times within a period that a license's site has lost.
+fn gaps(ledger: &Ledger, license: LicenseId, period: Period) -> Vec<Period> {
+    let all = documents::get::<Reported>(ledger, id_of(license)).map_or_default(|it| it.value.gaps);
+    let within = all
+        .into_iter()
+        .filter(|(from, to)| *from < period.to && period.from < *to);
+    within.map(|(from, to)| Period { from, to }).collect()
+}
+
+/// The times within a period that the cluster which serves a license has lost.
+pub(crate) fn lost(ledger: &Ledger, license: LicenseId, period: Period) -> Vec<Period> {
+    if ledger.is_at_site(license) {
+        return gaps(ledger, license, period);
+    }
+    let own = Gap::within(ledger, Some(Timestamp(period.from)), Some(Timestamp(period.to))).into_iter();
+    own.map(|gap| Period {
+        from: gap.from.0,
+        to: gap.to.0,
+    })
+    .collect()
 }
 
 /// The periods that a site has reported under a license, in order.

@@ -11,49 +11,68 @@ pub(crate) mod known;
 pub(crate) mod purchases;
 pub mod report;
 
+use std::ops::RangeInclusive;
+
 use ledger::Ledger;
 use ledger::id::LicenseId;
 use ledger::time::{At, Hour, Span};
-use trust::{LicenseUsage, UsedHour};
+use trust::{LicenseUsage, UsageClaims, UsedHour};
 use usher_analytics::history::Period;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_node::documents::Transaction;
+use usher_node::signer::point;
 
-/// Stores what a site's report says about a license. Reports may overlap, and be imported in any order.
+/// Stores what a site's report says about a license. Reports may overlap, and be imported in any order. Returns the
+/// hours of the report's period, with the highest figures that any report had for them.
 ///
 /// A site reports the usage of a whole plan under one license, which can change over time. Days that were already
 /// reported under another license stay with that license.
 pub async fn import(
     api: &Api,
-    (site, license): (&str, LicenseId),
+    report: &UsageClaims,
+    license: LicenseId,
     usage: &LicenseUsage,
-    (from, to): (At, At),
-) -> Result<(), ApiError> {
+) -> Result<Vec<UsedHour>, ApiError> {
     // The report's end was rounded down to a second.
-    let to = to.after(Span::from_secs(1));
-    let divide = |ledger: &Ledger| purchases::divide(ledger, site, license, Period { from, to });
+    let (from, to) = (point(report.from), point(report.to).after(Span::from_secs(1)));
+    let divide = |ledger: &Ledger| purchases::divide(ledger, report.cluster.as_str(), license, Period { from, to });
+    let mut known = Vec::new();
     for (license, part) in api.cluster().ledger(divide) {
-        import_part(api, (site, license), usage, part).await?;
+        import_part(api, report, license, usage, part).await?;
+        api.cluster().barrier().await?;
+        let stored = hours::imported(api.cluster(), license).into_iter();
+        known.extend(stored.filter(|it| hours_of(part).contains(&it.hour)));
     }
-    Ok(())
+    known.sort_unstable_by_key(|it| it.hour);
+    for used in known.iter_mut().filter(|it| it.seats.is_none()) {
+        let reported = usage.hours.binary_search_by_key(&used.hour, |it| it.hour);
+        used.seats = Some(reported.map_or(usage.seats_in(used).max(used.peak), |at| {
+            usage.seats_in(&usage.hours[at])
+        }));
+    }
+    Ok(known)
+}
+
+fn hours_of(period: Period) -> RangeInclusive<u32> {
+    Hour::of(period.from).get()..=Hour::of(At::from_ms(period.to.ms() - 1)).get()
 }
 
 async fn import_part(
     api: &Api,
-    (site, license): (&str, LicenseId),
+    report: &UsageClaims,
+    license: LicenseId,
     usage: &LicenseUsage,
     part: Period,
 ) -> Result<(), ApiError> {
     let cluster = api.cluster();
     let commit = async |transaction: Transaction| transaction.commit(cluster, &*api.config().platform.entropy).await;
-    let hours = Hour::of(part.from).get()..=Hour::of(At::from_ms(part.to.ms() - 1)).get();
-    let used: Vec<_> = usage
-        .hours
-        .iter()
-        .filter(|it| hours.contains(&it.hour))
-        .copied()
-        .collect();
+    let with_seats = |used: &UsedHour| UsedHour {
+        seats: Some(usage.seats_in(used)),
+        ..*used
+    };
+    let used = usage.hours.iter().filter(|it| hours_of(part).contains(&it.hour));
+    let used: Vec<_> = used.map(with_seats).collect();
     let block = |used: &UsedHour| used.hour / hours::BLOCK_HOURS;
     let blocks: Vec<_> = used.chunk_by(|one, next| block(one) == block(next)).collect();
     for used in blocks {
@@ -69,6 +88,15 @@ async fn import_part(
     for day in reported.into_iter().flatten() {
         commit(cluster.ledger(|ledger| day.import(ledger, license))).await?;
     }
-    let known = |ledger: &Ledger| known::import(ledger, (site, license), period, usage.days.is_some());
+    let gaps: Vec<_> = report
+        .gaps
+        .iter()
+        .map(|[from, to]| Period {
+            from: point(*from),
+            to: point(*to),
+        })
+        .collect();
+    let of_site = (report.cluster.as_str(), license);
+    let known = |ledger: &Ledger| known::import(ledger, of_site, period, &gaps, usage.days.is_some());
     Ok(commit(cluster.ledger(known)).await?)
 }

@@ -13,6 +13,7 @@ use usher_analytics::shared::units::{changes, units};
 use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
 
+use super::granted_seats::GrantedSeats;
 use super::hours::{Total, levels};
 use super::known::Needs;
 use crate::history::license_history::with_sites;
@@ -38,6 +39,7 @@ pub async fn usage_of_pools(
     api: &ReportsApi,
     pools: &[LicenseId],
     (from, to): (At, At),
+    granted: &GrantedSeats,
 ) -> Result<(Vec<UsedHour>, UsedDays), ApiError> {
     let (mut totals, last) = (Totals::default(), At::from_ms(to.ms() - 1));
     for &pool in pools {
@@ -68,7 +70,7 @@ pub async fn usage_of_pools(
         units: units.filter(|(_, days)| !days.is_empty()).collect(),
         activations: totals.activations.into_values().collect(),
     };
-    Ok((totals.seats.hours(last), days))
+    Ok((totals.seats.hours(last, granted), days))
 }
 
 impl Totals {

@@ -5,8 +5,10 @@ use ledger::Ledger;
 use ledger::time::{At, Span};
 use serde::Serialize;
 use usher_analytics::DAY_MS;
+use usher_analytics::history::Period;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Query};
+use usher_api::http::gap::Gap;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::{Timestamp, since};
@@ -30,6 +32,10 @@ pub(crate) struct ActivationsByDay {
     license: id::LicenseId,
     /// The start of the retained history; `null` if none was deleted. Earlier days are left out.
     kept_from: Option<Timestamp>,
+    /// The times whose history a restore has lost. Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    gaps: Vec<Gap>,
     /// For a trial: the number of licenses that were first used in the period on a computer that had this trial.
     /// Omitted otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -129,12 +135,16 @@ pub(super) async fn get_activations_by_day(
     let is_trial = api.cluster().ledger(|ledger| ledger.is_trial(license));
     let conversions = || documents::each::<Conversion>(api.cluster(), None).map(|stored| stored.value);
     let is_counted = |conversion: &Conversion| conversion.trial == license && (from..=to).contains(&conversion.at);
+    let gaps = api
+        .cluster()
+        .ledger(|ledger| known::lost(ledger, license, Period { from, to }));
     let body = ActivationsByDay {
         converted: is_trial.then(|| conversions().filter(is_counted).count()),
         license: Id(license),
         at_site: is_at_site.then_some(true),
         purchases: api.cluster().ledger(|ledger| SitePurchases::of(ledger, license)),
         kept_from: since(kept_from),
+        gaps: gaps.iter().map(|gap| Gap::new(gap.from, gap.to)).collect(),
         days,
     };
     Ok(Report::of(query.format, body))

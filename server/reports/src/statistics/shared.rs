@@ -37,7 +37,11 @@ pub(super) async fn statistic<T: Send + 'static>(
     let license = named(api, caller, license).await?;
     let [from, to] = [period.0, period.1].map(|time| time.map(|Timestamp(at)| at));
     let turn = caller.turn()?;
-    let history = with_sites(api, license, (from, to), Needs::Days).await?;
+    let mut history = with_sites(api, license, (from, to), Needs::Days).await?;
+    let moved_at = api.cluster().ledger(|ledger| caller.sees_users_from(ledger, license));
+    if !names.is_empty() && moved_at > Some(history.period.from) {
+        history = with_sites(api, license, (moved_at, to), Needs::Days).await?;
+    }
     // The period of a license at a site ends with its last report.
     let ends_now = to != Some(history.period.to) && !api.cluster().ledger(|ledger| ledger.is_at_site(license));
     let sharing = sharing::read(api, license, &history, ends_now, names).await?;

@@ -16,30 +16,33 @@ use trust::{GrantedLicense, LicenseUsage, PublicKey, UsageClaims, UsedDays};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{Json, MaybeJson};
+use usher_api::http::gap::Gap;
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::{Timestamp, end};
 use usher_node::documents::Transaction;
 use usher_node::signer::{point, seconds};
 use usher_reports::history::license_history::PERIOD_MAX;
-use usher_reports::sites::{self, report::usage_of_pools};
+use usher_reports::sites::{self, granted_seats, report::usage_of_pools};
 use usher_reports::state::ReportsApi;
 use utoipa::ToSchema;
 
 use super::file::{SiteFile, impossible, invalid};
 use super::list::{Known, Site};
 use super::pools::NO_GRANT;
+use crate::changes::states_each_hour;
 use crate::lineage::AHEAD_MAX;
 use crate::request;
 use crate::view::UsageSummary;
 
 const DEFAULT_DAYS: u32 = 90;
+const GAPS_MAX: usize = 256;
 pub(super) const REPORT_BYTES_MAX: usize = 1 << 20;
 
 /// The period of a usage report.
 #[derive(Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewUsageReport {
-    /// The start of the period, at most 366 days before `to`. Default: 90 days before `to`.
+    /// The start of the period, at most 366 days before `to`. Its whole day in UTC is reported. Default: 90 days before `to`.
     from: Option<Timestamp>,
     /// The end of the period, at the latest now. Default: now.
     #[serde(default, deserialize_with = "end")]
@@ -89,16 +92,25 @@ pub(super) async fn report_site_usage(
     if api.cluster().history().audit_missing() > 0 {
         return Err(impossible(request::INCOMPLETE));
     }
-    let (from, mut licenses) = (from.max(kept_from), Vec::new());
+    // The vendor does not add up the parts of a day, so each report has its first day whole.
+    let from = At::from_ms(from.day() * 86_400_000)
+        .max(days_before(to, 366))
+        .min(from)
+        .max(kept_from);
+    let (is_exact, mut licenses) = (states_each_hour(&grant), Vec::new());
     for license in &grant.licenses {
-        licenses.push(usage_of(&api, license, (from, to)).await?);
+        licenses.push(usage_of(&api, license, (from, to), is_exact).await?);
     }
+    let gaps = (api.cluster()).ledger(|ledger| Gap::within(ledger, Some(Timestamp(from)), Some(Timestamp(to))));
     let claims = UsageClaims {
         cluster: api.signer().cluster(),
         serial: grant.serial,
         from: seconds(from),
         to: seconds(to),
         licenses,
+        gaps: (gaps.iter().filter(|_| is_exact))
+            .map(|gap| [gap.from.0, gap.to.0].map(seconds))
+            .collect(),
     };
     let file = trust::sign_usage(api.signer().key(), &claims);
     let file = file.map_err(|error| ApiError::field("from", format!("{error}; choose a later time")))?;
@@ -109,7 +121,12 @@ pub(super) async fn report_site_usage(
 }
 
 /// Collects the usage of a granted license.
-async fn usage_of(api: &ReportsApi, license: &GrantedLicense, period: (At, At)) -> Result<LicenseUsage, ApiError> {
+async fn usage_of(
+    api: &ReportsApi,
+    license: &GrantedLicense,
+    period: (At, At),
+    is_exact: bool,
+) -> Result<LicenseUsage, ApiError> {
     // Pools are found by plan, so that pools that were revoked under an earlier grant count too.
     let pools = |ledger: &Ledger| -> Option<Vec<LicenseId>> {
         let plan = ledger.plan_by_code(
@@ -125,8 +142,12 @@ async fn usage_of(api: &ReportsApi, license: &GrantedLicense, period: (At, At)) 
         )
     };
     let pools = api.cluster().ledger(pools).unwrap_or_default();
-    let (hours, days) = usage_of_pools(api, &pools, period).await?;
-    let additions = sites::granted_seats::additions(api, license, &pools, period.0).await?;
+    let granted = granted_seats::read(api, &pools).await?;
+    let (mut hours, days) = usage_of_pools(api, &pools, period, &granted).await?;
+    for used in &mut hours {
+        used.seats.take_if(|seats| !is_exact || *seats == license.seats);
+    }
+    let additions = (!is_exact).then(|| granted_seats::additions(&granted, license, period.0));
     let meters = api.cluster().ledger(|ledger| {
         let total = |name: &str| {
             pools
@@ -139,7 +160,7 @@ async fn usage_of(api: &ReportsApi, license: &GrantedLicense, period: (At, At)) 
     Ok(LicenseUsage {
         id: license.id.clone(),
         seats: license.seats,
-        additions,
+        additions: additions.unwrap_or_default(),
         hours,
         days: Some(days),
         meters,
@@ -160,17 +181,19 @@ pub(super) async fn import_site_usage(
     let (key, claims) = trust::verify_usage(&crate::file_text(&body.value.file)).map_err(invalid)?;
     let site = claims.cluster.as_str();
     let mut known = check_report(&api, key, &claims).map_err(invalid)?;
-    for license in &claims.licenses {
+    let mut highest = claims.clone();
+    for license in &mut highest.licenses {
         let id = license.id.as_str().parse::<LicenseId>().map_err(invalid)?;
-        sites::import(&api, (site, id), license, (point(claims.from), point(claims.to))).await?;
+        license.hours = sites::import(&api, &claims, id, license).await?;
     }
-    let totals = UsageSummary::of(&claims);
-    let last = known.stored.value.usage.replace(totals.clone().for_record());
+    let mut totals = UsageSummary::of(&highest);
+    let warnings = (known.stored.value.usage.as_ref()).map_or_default(|last| totals.keep_higher_totals(last));
+    known.stored.value.usage = Some(totals.clone().for_record());
     let mut transaction = Transaction::default();
     transaction.update(&known.stored).audit("import_site_usage", Some(site));
     caller.commit(&api, &body.bytes, transaction).await?;
     let mut site = known.shown(&api);
-    site.warnings = last.map_or_default(|last| totals.lower_totals(&last));
+    site.warnings = warnings;
     site.usage = Some(totals);
     Ok(Answer(site))
 }
@@ -184,6 +207,10 @@ pub(super) fn check_report(api: &Api, key: PublicKey, claims: &UsageClaims) -> a
     ensure!(
         claims.to <= seconds(now).after(AHEAD_MAX) && (days_before(to, 367)..=to).contains(&from),
         "its period is in the future or longer than a year; ask the site to check its clock"
+    );
+    ensure!(
+        claims.gaps.len() <= GAPS_MAX && claims.gaps.as_flattened().is_sorted(),
+        "its gaps are not in order, or more than {GAPS_MAX}"
     );
     let period = Hour::of(from).get()..=Hour::of(to).get();
     let (held, mut dropped) = (known.stored.value.held(), known.stored.value.dropped.clone());

@@ -1,6 +1,7 @@
 // The peak usage of all licenses on each of the last 30 days, if a seat was in use.
 import { Link } from '@tanstack/react-router';
 import type { Summary } from '../../api/queries';
+import { gapsText } from '../../format/gaps';
 import { quantity } from '../../format/refusal';
 import { dateText } from '../../format/time';
 import { UTC } from '../../format/timeZone';
@@ -8,11 +9,12 @@ import { BARS_HEIGHT, Bars } from '../../plots/Bars';
 import { Plot } from '../../plots/Plot';
 import { Figure } from '../../ui/Figure';
 import { Panel } from '../../ui/PageLayout';
+import { Status } from '../../ui/Status';
 import { Table } from '../../ui/Table';
 
 const short = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' });
 
-export function DailyPeaks({ summary: { all, counted_from, days } }: { summary: Summary }) {
+export function DailyPeaks({ summary: { all, counted_from, days, gaps } }: { summary: Summary }) {
   if (!days.some(({ peak }) => peak > 0)) return null;
   const bars = days.map(({ day, peak }) => ({
     label: short.format(new Date(day)),
@@ -36,6 +38,7 @@ export function DailyPeaks({ summary: { all, counted_from, days } }: { summary: 
           {counted_from == null ? '…' : all.peak_30_days.toLocaleString('en')}
         </Figure>
       </div>
+      {gaps && <Status tone="warn">{gapsText(gaps)}</Status>}
       <Plot
         label={`Peak usage per day. The highest is ${quantity(all.peak_30_days, 'seat')}.`}
         height={BARS_HEIGHT}

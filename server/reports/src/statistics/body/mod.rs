@@ -17,6 +17,7 @@ use ledger::time::At;
 use serde::Serialize;
 use usher_analytics::DAY_MS;
 use usher_analytics::history::History;
+use usher_api::http::gap::Gap;
 use usher_api::http::id::{self, Id};
 use usher_api::http::time::Timestamp;
 use utoipa::ToSchema;
@@ -50,6 +51,10 @@ pub(crate) struct AboutFigure {
     to: Timestamp,
     /// Whether this node has the complete history of the requested period.
     complete: bool,
+    /// The times whose history a restore has lost. Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    gaps: Vec<Gap>,
     /// The start of the retained history; earlier history was deleted. `null` if nothing was deleted.
     kept_from: Option<Timestamp>,
     /// When personal data was erased, if the statistics lack sessions because of that. Omitted otherwise.
@@ -101,7 +106,8 @@ impl AboutFigure {
             license: Id(license),
             from: Timestamp(history.period.from),
             to: Timestamp(history.period.to),
-            complete: history.complete,
+            complete: history.complete && history.gaps.is_empty(),
+            gaps: history.gaps.iter().map(|gap| Gap::new(gap.from, gap.to)).collect(),
             kept_from: history.kept_from.map(Timestamp),
             erased_at: history.erased_at.map(Timestamp),
         }

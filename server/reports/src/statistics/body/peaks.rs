@@ -20,7 +20,7 @@ pub(crate) struct Peaks {
     /// cover the period.
     #[schema(required)]
     seats_while_valid: Option<u32>,
-    /// The hours of the period.
+    /// The hours of the period, without those that lie within a gap.
     items: Vec<PeakHour>,
 }
 

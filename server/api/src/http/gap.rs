@@ -1,0 +1,65 @@
+//! The time between a backup and its restore, as reports show it.
+
+use ledger::Ledger;
+use ledger::id::{LicenseId, Seq};
+use ledger::meter::{Balance, Period};
+use ledger::time::At;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+use super::time::Timestamp;
+
+/// A time whose history was lost by a restore or a recovery.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
+pub struct Gap {
+    /// The time of the backup.
+    pub from: Timestamp,
+    /// The time of the restore.
+    pub to: Timestamp,
+}
+
+impl Gap {
+    pub const fn new(from: At, to: At) -> Self {
+        Self {
+            from: Timestamp(from),
+            to: Timestamp(to),
+        }
+    }
+
+    /// The gaps that overlap a period, in order. A missing end is open.
+    pub fn within(ledger: &Ledger, from: Option<Timestamp>, to: Option<Timestamp>) -> Vec<Self> {
+        let all = ledger.gaps().map(|it| Self::new(it.continues_from, it.began_at));
+        all.filter(|gap| from < Some(gap.to) && to.is_none_or(|to| gap.from < to) && gap.from < gap.to)
+            .collect()
+    }
+}
+
+/// What identifies a closed period of a meter, and what a restore means for it.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct PeriodIdentity {
+    /// Invoice each id once. A period that is closed again after a restore has the same id.
+    pub id: String,
+    /// `false` if a restore has lost a part of the period, so that it may lack use.
+    complete: bool,
+    /// `true` if the period ended before a restore, and was closed after it. The lost cluster may have closed it too.
+    may_be_invoiced: bool,
+}
+
+impl PeriodIdentity {
+    /// The identity of the period that the command `by` has closed. Never change the id's form: receivers store it.
+    pub fn of(ledger: &Ledger, license: LicenseId, period: Period, balance: &Balance, by: Seq) -> Self {
+        let kind = match period {
+            Period::Day => "day",
+            Period::Month => "month",
+            Period::Year => "year",
+            Period::Never => "never",
+        };
+        let (from, until) = (Timestamp(balance.from), balance.until.map(Timestamp));
+        let mut earlier = ledger.gaps().filter(|it| it.number <= by.epoch());
+        Self {
+            id: format!("{license}/{}/{kind}/{from}", balance.meter),
+            complete: Gap::within(ledger, Some(from), until).is_empty(),
+            may_be_invoiced: earlier.any(|it| until <= Some(Timestamp(it.began_at))),
+        }
+    }
+}
