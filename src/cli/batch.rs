@@ -130,6 +130,10 @@ struct Create {
     /// Whether any holder of a key can move its license to their own account [default: true for 1 seat or up to 5 computers]
     #[arg(long, value_name = "BOOL")]
     redeemable: Option<bool>,
+
+    /// What the keys are derived from; `name` gives the keys of a lost batch of release 0.5.0 again [default: name-and-customer]
+    #[arg(long, value_name = "SOURCE", value_parser = ["name", "name-and-customer"])]
+    keys_from: Option<String>,
 }
 
 const KIND: Kind<Batch> = Kind {
@@ -226,6 +230,11 @@ impl Create {
         set(&mut body, "updates_days", self.updates_days);
         set(&mut body, "counted_from", self.from_now.then_some("start"));
         set(&mut body, "redeemable", self.redeemable);
+        set(
+            &mut body,
+            "keys_from",
+            self.keys_from.as_ref().map(|it| it.replace('-', "_")),
+        );
         body
     }
 }

@@ -1,10 +1,12 @@
-//! A batch: a number of licenses of one plan under one customer. Their ids and keys are derived from the batch's name
-//! and their position, so the batch needs no list of them, and repeating any call gives the same keys.
+//! A batch: a number of licenses of one plan under one customer. Their ids and keys are derived from the batch's name,
+//! its customer and their position, so the batch needs no list of them, and repeating any call gives the same keys.
 
 use std::ops::Range;
 
 use ledger::Ledger;
-use ledger::catalogue::{CreateLicense, Dates, FirstUse, License, LicenseSetting, LicenseStatus, PutLicense, Term};
+use ledger::catalogue::{
+    CreateLicense, Customer, Dates, FirstUse, License, LicenseSetting, LicenseStatus, PutLicense, Term,
+};
 use ledger::command::Command;
 use ledger::document::Collection;
 use ledger::id::{CustomerId, DocumentId, LicenseId, PlanId};
@@ -36,6 +38,20 @@ pub(super) struct Batch {
     /// While this is set, missing licenses are not created.
     #[serde(default)]
     pub(super) is_suspended: bool,
+    /// The keyed hash of the customer's reference, or else its name; `None` if the keys follow from the name alone.
+    /// Unlike the customer's id, both can be entered again after a restore. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) holder: Option<DocumentId>,
+}
+
+/// What the keys of a batch are derived from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum KeysFrom {
+    /// The batch's name, as in release 0.5.0.
+    Name,
+    /// The batch's name, and the customer's reference, or else its name.
+    NameAndCustomer,
 }
 
 /// What the creator of a batch has chosen.
@@ -84,16 +100,27 @@ impl Batch {
         id_of(&[name])
     }
 
+    /// The value of [`Self::holder`] for a new batch.
+    pub(super) fn holder(lookup: &LookupKey, customer: &Customer) -> DocumentId {
+        let text = customer.reference.as_deref().unwrap_or(&customer.name);
+        DocumentId::from_bytes(key::derive(lookup, "batch holder", text))
+    }
+
+    pub(super) const fn keys_from(&self) -> KeysFrom {
+        match self.holder {
+            None => KeysFrom::Name,
+            Some(_) => KeysFrom::NameAndCustomer,
+        }
+    }
+
     /// The ids of the licenses at these positions. Never change how they are derived: the keys follow from them.
     pub(super) fn licenses(&self, lookup: &LookupKey, positions: Range<u32>) -> Vec<LicenseId> {
+        // No name has a line break.
+        let name = (self.holder).map_or_else(|| self.name.clone(), |holder| format!("{}\n{holder}", self.name));
         let id = |position: u32| {
-            let mut bytes = key::derive(lookup, "batch license", &format!("{} {position}", self.name));
+            let mut bytes = key::derive(lookup, "batch license", &format!("{name} {position}"));
             // Ids with a common start share pages of the state file. With scattered ids, each row rewrites a page.
-            let start = key::derive(
-                lookup,
-                "batch start",
-                &format!("{} {}", self.name, position / NEIGHBOURS),
-            );
+            let start = key::derive(lookup, "batch start", &format!("{name} {}", position / NEIGHBOURS));
             bytes[..3].copy_from_slice(&start[..3]);
             LicenseId::from_bytes(bytes)
         };

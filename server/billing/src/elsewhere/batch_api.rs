@@ -9,6 +9,7 @@ use ledger::id;
 use ledger::outcome::{Outcome, Rejection};
 use ledger::sale::Cause;
 use ledger::time::Span;
+use ledger::version::Feature;
 use raft::ProposeError;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
@@ -29,7 +30,7 @@ use usher_licenses::licenses::dates::{TERM_SECONDS_MAX, TermFrom};
 use usher_node::documents::{self, Transaction};
 use utoipa::ToSchema;
 
-use super::batch::{Batch, BatchTerms, Counts, is_personal};
+use super::batch::{Batch, BatchTerms, Counts, KeysFrom, is_personal};
 use crate::api::state::BillingApi;
 use crate::api::{require_sellable, within};
 use crate::key;
@@ -72,6 +73,9 @@ pub(crate) struct NewBatch {
     /// Whether the holder of a key can move its license to their own account. Default: `true` for one seat or up to five
     /// computers. With more, an employee could take a company's license.
     redeemable: Option<bool>,
+    /// Give `name` to get the keys of a batch again that release 0.5.0 had made, and that a restore has lost. Default:
+    /// `name_and_customer`, once the upgrade is finished.
+    keys_from: Option<KeysFrom>,
 }
 
 impl NewBatch {
@@ -119,6 +123,7 @@ pub(crate) struct BatchView {
     updates_days: Option<u32>,
     counted_from: TermFrom,
     redeemable: bool,
+    keys_from: KeysFrom,
     created_at: Timestamp,
     /// Only in the answer for one batch.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -139,6 +144,7 @@ impl BatchView {
             updates_days: terms.updates_days,
             counted_from: terms.counted_from,
             redeemable: terms.is_redeemable,
+            keys_from: batch.keys_from(),
             created_at: Timestamp(batch.created_at),
             name: batch.name,
             counts,
@@ -206,7 +212,7 @@ pub(crate) async fn create_batch(
     let name = request.value.name.to_string();
     let terms = api.cluster().ledger(|ledger| request.value.terms(ledger))?;
     if let Ok(known) = named(&api, &name) {
-        if known.terms != terms {
+        if known.terms != terms || request.value.keys_from.is_some_and(|it| it != known.keys_from()) {
             let detail = format!("A batch with the name {name} has other terms. Choose another name.");
             return Err(ApiError::new(Code::AlreadyExists, detail));
         }
@@ -223,12 +229,23 @@ pub(crate) async fn create_batch(
         }
         require_current(ledger, "plan", terms.plan).map(|()| ledger.at())
     })?;
+    if request.value.keys_from == Some(KeysFrom::NameAndCustomer) {
+        api.cluster().require(Feature::Past).await?;
+    }
+    let holder = api.cluster().ledger(|ledger| {
+        let has_holder = request.value.keys_from != Some(KeysFrom::Name) && ledger.supports(Feature::Past);
+        Some(Batch::holder(
+            api.lookup(),
+            ledger.customer(terms.customer).filter(|_| has_holder)?,
+        ))
+    });
     let (mut transaction, id) = (Transaction::default(), Batch::id(&name));
     let batch = Batch {
         name,
         terms,
         created_at,
         is_suspended: false,
+        holder,
     };
     transaction
         .put(id, None, &batch)
