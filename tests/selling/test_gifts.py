@@ -41,3 +41,18 @@ def test_buyer_adds_a_seat_to_a_given_plan_and_gets_the_announced_allowance(vend
     assert sale.change(seats=3)["applied"]
     [meter] = usher.must("GET", f"/licenses/{sale.license}/meters")["items"]
     assert announced["after"]["allowance"] == meter["allowance"] == 15_000
+
+
+def test_buyer_is_warned_that_given_seats_lapse(vendor: Vendor) -> None:
+    sale = vendor.buy(seats=3)
+    vendor.usher.must("PATCH", f"/licenses/{sale.license}", {"seats": 10})
+    [warning] = sale.post("billing/preview", {"seats": 4}).body["losses"]["warnings"]
+    assert "You have 10, and will have 4" in warning
+
+
+def test_free_license_that_staff_move_to_another_plan_counts_as_sold_by_hand(vendor: Vendor) -> None:
+    shop, usher = TopUpShop(vendor), vendor.usher
+    license = f"/licenses/{shop.take_free()['license_id']}"
+    usher.must("PATCH", license, {"plan": "home"})
+    billing = usher.must("GET", f"{license}/billing")
+    assert (billing["source"], billing["can_buy"]) == ("manual", False)

@@ -211,6 +211,16 @@ def test_larger_allowance_is_charged_for_its_whole_period(vendor: Vendor) -> Non
     assert (vendor.stripe.store.all("invoice")[0]["total"], sale.terms()["seats"]["limit"]) == (price, 4)
 
 
+def test_seats_that_were_paid_until_a_reduction_are_charged_only_from_then(vendor: Vendor) -> None:
+    shop = TopUpShop(vendor)
+    vendor.stripe.advance(-20 * 86_400)
+    sale = vendor.buy(shop.buyer, seats=5)
+    vendor.stripe.advance(20 * 86_400)
+    assert sale.change(seats=2)["applied"]
+    credit = vendor.stripe.store.all("invoice")[0]["total"]
+    assert sale.post("billing/preview", {"seats": 5}).body["total"] == pytest.approx(-credit, abs=1)
+
+
 def test_change_is_not_backdated_if_that_would_take_back_a_discount(vendor: Vendor) -> None:
     shop, store = TopUpShop(vendor), vendor.stripe.store
     vendor.stripe.advance(-20 * 86_400)

@@ -304,6 +304,9 @@ pub(crate) struct Sale {
     /// since cluster version 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) base: Option<Base>,
+    /// The plan that a free or trial license was given with. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) free_plan: Option<PlanId>,
 }
 
 /// What a license had before the first payment for it. Its plan, seats and updates are copies, as in [`Sale`].
@@ -348,6 +351,7 @@ impl Sale {
             updates_until: None,
             updates_given: None,
             base: None,
+            free_plan: None,
         }
     }
 
@@ -405,8 +409,17 @@ impl Sale {
         DocumentId::from_bytes(*license.as_bytes())
     }
 
+    /// A free or trial license counts as sold by hand once staff have moved it to another plan.
     pub(crate) fn of(ledger: &Ledger, license: LicenseId) -> Option<Stored<Self>> {
-        documents::get(ledger, Self::id(license))
+        let mut stored = documents::get::<Self>(ledger, Self::id(license))?;
+        if stored
+            .value
+            .free_plan
+            .is_some_and(|plan| ledger.license(license).is_some_and(|it| it.plan != plan))
+        {
+            stored.value.origin = LicenseSource::Manual;
+        }
+        Some(stored)
     }
 
     /// Whether one-time payments determine the license's terms.

@@ -71,7 +71,10 @@ impl Previewed {
         let license = client.call(change.call).await?;
         report(&license);
         KIND.show(output, &license)?;
-        if license.can_undo() == Some(true) {
+        // An undo would leave the new period's allowance.
+        let begins_period =
+            change.previewed.get("new_period").is_some() || change.previewed["extend"]["new_period"] == true;
+        if license.can_undo() == Some(true) && !begins_period {
             remark(&format!("To undo this, run `usher license undo {}`.", license.id()));
         }
         Ok(())

@@ -148,7 +148,9 @@ impl Target {
     /// charged from that period's start.
     async fn charged_from(&self, stripe: &Stripe, record: &Record, date: u64) -> Result<u64, ApiError> {
         let Some(from) = self.raised_from else { return Ok(date) };
-        let start = stripe.backdate_limit(&record.id, &record.item).await?;
+        let start = stripe
+            .backdate_limit(&record.id, &record.item, (&self.price.id, self.seats))
+            .await?;
         Ok(start.map_or(date, |start| (from.max(start).ms() / 1_000).min(date)))
     }
 
@@ -281,6 +283,7 @@ pub(crate) async fn preview_subscription_change(
     let (plan, own_seats) = target.given;
     let (losses, meters) = api.cluster().ledger(|ledger| {
         let losses = ChangeLosses::of(ledger, license, plan, own_seats);
+        let losses = losses.map(|it| it.with_given_seats(ledger, license, target.seats > record.standing.seats));
         (losses, used_allowance::changes(ledger, license, plan, own_seats))
     });
     Ok(Resource::plain(ChangePreview {

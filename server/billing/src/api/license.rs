@@ -32,6 +32,7 @@ use super::state::BillingApi;
 use super::subscriptions::Subscription;
 use super::top_ups;
 use crate::key;
+use crate::manual::is_manual;
 use crate::offer::{Offer, OfferKind};
 use crate::one_time::payment::Payment;
 use crate::one_time::top_up::TopUpPrice;
@@ -222,7 +223,7 @@ fn can_buy(ledger: &Ledger, id: LicenseId) -> bool {
     }
     // Days that staff gave do not delay the next purchase, which keeps them.
     let has_ended = ledger.statements(license).days_from() <= ledger.at();
-    has_ended || Sale::of(ledger, id).is_some_and(|sale| sale.value.base.is_none())
+    has_ended || !is_manual(ledger, id)
 }
 
 /// Get the billing state of a license, as usher last fetched it from Stripe.

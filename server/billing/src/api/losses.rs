@@ -69,6 +69,17 @@ impl ChangeLosses {
                 .collect(),
         })
     }
+
+    /// Warns a buyer who adds seats, and gets fewer because those that staff gave lapse.
+    pub(super) fn with_given_seats(mut self, ledger: &Ledger, id: LicenseId, adds_seats: bool) -> Self {
+        let (before, after) = (ledger.license(id).map_or(0, |it| seats_of(ledger, it)), self.seats);
+        if adds_seats && after < before {
+            self.warnings.push(format!(
+                "The seats that the vendor gave you end with this change. You have {before}, and will have {after}."
+            ));
+        }
+        self
+    }
 }
 
 fn holder_name<'a>(ledger: &'a Ledger, session: &'a Session) -> Option<&'a str> {

@@ -146,11 +146,17 @@ impl Stripe {
         Ok(subscription)
     }
 
-    /// The earliest date from which a change of a subscription's item can be charged: the start of its period.
+    /// The earliest date from which a change of a subscription's item can be charged: the start of its period. If a
+    /// reduction has given back the `wanted` price and seats since, they were paid until then, so it is that date.
     ///
     /// Returns `None` if a schedule may have begun a phase since, or if a discount of the period has ended. Stripe would
     /// then credit the discounted price for the whole period, and charge the full one.
-    pub(crate) async fn backdate_limit(&self, subscription: &str, item: &str) -> Result<Option<At>, StripeError> {
+    pub(crate) async fn backdate_limit(
+        &self,
+        subscription: &str,
+        item: &str,
+        wanted: (&str, u32),
+    ) -> Result<Option<At>, StripeError> {
         #[derive(Deserialize)]
         struct Period {
             id: String,
@@ -170,8 +176,11 @@ impl Stripe {
         let start = start.current_period_start.at();
         let is_discounted =
             |it: &Invoice| it.created.at() >= start && it.total_discount_amounts.iter().flatten().next().is_some();
-        let has_ended = found.discounts.is_empty() && self.invoices(subscription).await?.iter().any(is_discounted);
-        Ok((!has_ended).then_some(start))
+        let invoices = self.invoices(subscription).await?;
+        let has_ended = found.discounts.is_empty() && invoices.iter().any(is_discounted);
+        let lines = (invoices.iter().filter(|it| it.status != "void")).flat_map(|it| &it.lines.data);
+        let credits = lines.filter(|it| it.amount < 0 && it.price() == Some(wanted.0) && it.quantity >= Some(wanted.1));
+        Ok((!has_ended).then(|| credits.map(|it| it.period.start.at()).fold(start, At::max)))
     }
 
     /// Fetches a price with its tiers. If the price is also sold in `currency`, the result has the amounts for that
