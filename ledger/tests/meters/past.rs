@@ -97,7 +97,7 @@ fn use_that_is_reported_again_counts_against_the_limit_and_causes_no_overage() {
     let it = world.balance();
     assert_eq!(
         (it.used, it.charged, it.overage, it.overage_left),
-        (150, 50, 0, Some(20))
+        (150, 50, 0, Some(40))
     );
 }
 

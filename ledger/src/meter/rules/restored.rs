@@ -6,6 +6,7 @@
 use crate::ledger::Ledger;
 use crate::meter::rules::period::Draft;
 use crate::meter::{AMOUNT_MAX, Hold, Portion};
+use crate::time::At;
 use crate::version::Feature;
 
 impl Ledger {
@@ -14,9 +15,15 @@ impl Ledger {
         (hold.sequence, hold.leeway) == (0, AMOUNT_MAX) && self.supports(Feature::Past)
     }
 
-    /// Counts the use of that report: what was `covered` by the hold, and the amount `above` it. Returns the part that
-    /// is only shown.
-    pub(super) fn book_repair(&mut self, draft: &mut Draft, hold: &Hold, covered: Vec<Portion>, mut above: u64) -> u64 {
+    /// Counts the use of that report: what was `covered` by the hold, and the amount `above` it. It began at `since`,
+    /// if that is known. Returns the part that is only shown.
+    pub(super) fn book_repair(
+        &mut self,
+        draft: &mut Draft,
+        since: Option<At>,
+        covered: Vec<Portion>,
+        mut above: u64,
+    ) -> u64 {
         for portion in covered {
             above += portion.amount - self.charge_held(draft, portion);
         }
@@ -25,8 +32,7 @@ impl Ledger {
             return 0;
         }
         // All use of an unlimited meter may be billed, so it counts only if it cannot belong to an earlier period.
-        let backup = self.epoch().map_or(hold.reported_at, |it| it.continues_from);
-        if backup.min(hold.reported_at) < draft.account.from {
+        if since.is_none_or(|since| since < draft.account.from) {
             return above;
         }
         self.book(draft, above);
