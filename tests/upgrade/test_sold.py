@@ -14,7 +14,7 @@ from usher_kit import Json, Node, require_isolation, until
 
 GRACE = 15 * DAY
 SHOWN = ("status", "reason", "plan", "expires_at", "late_seconds", "updates_until", "version")
-STATES = "paid seats plan end suspended paused overridden failed cancelled refunded".split()
+STATES = ["paid", "seats", "plan", "end", "suspended", "paused", "overridden", "failed", "cancelled", "refunded"]
 
 
 @pytest.fixture
@@ -103,6 +103,9 @@ def test_sold_licenses_read_the_same_and_follow_their_next_payment(vendor: Vendo
         assert seconds(license["expires_at"]) == sales[state].period_end() + GRACE, state
         assert acquire(usher, sales[state].key) == ("LICENSE_SUSPENDED" if state == "suspended" else "granted"), state
     for id in (sales["paid"].license, sales["failed"].license, outside["license_id"]):
-        assert [after[id]["meters"][0][it] for it in ("used", "resets_at")] == [100, before[id]["meters"][0]["resets_at"]]
+        assert [after[id]["meters"][0][it] for it in ("used", "resets_at")] == [
+            100,
+            before[id]["meters"][0]["resets_at"],
+        ]
     for state in ("cancelled", "refunded"):
         assert after[sales[state].license]["expires_at"] == before[sales[state].license]["expires_at"], state

@@ -78,7 +78,16 @@ export function PeaksPlot({ peaks: { items, from, to, gaps = [] } }: { peaks: Pe
             />
             {gaps.map((gap) => {
               const [left, right] = [Math.max(start, Date.parse(gap.from)), Math.min(end, Date.parse(gap.to))];
-              return <rect key={gap.from} className="gap" x={x(left)} y={TOP} width={x(right) - x(left)} height={base - TOP} />;
+              return (
+                <rect
+                  key={gap.from}
+                  className="gap"
+                  x={x(left)}
+                  y={TOP}
+                  width={x(right) - x(left)}
+                  height={base - TOP}
+                />
+              );
             })}
             {items.map(({ hour, refusals }) =>
               refusals === 0 ? null : (

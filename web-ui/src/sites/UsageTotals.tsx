@@ -16,25 +16,25 @@ export function UsageTotals({ usage, grant }: { usage: Schemas['UsageSummary']; 
       : [];
   return (
     <>
-{usage.gaps && <Status tone="warn">{gapsText(usage.gaps)}</Status>}
-    <Table
-      label={period}
-      rows={usage.licenses}
-      id={({ id }) => id}
-      columns={[
-        {
-          label: period,
-          wrap: true,
-          cell: ({ id }) => grant.licenses.find((license) => license.id === id)?.name ?? id,
-        },
-        { label: 'Seats', align: 'right', cell: ({ seats }) => seatNumber(seats) },
-        { label: 'Peak', align: 'right', cell: ({ peak }) => peak },
-        { label: 'Seats over', align: 'right', cell: ({ seats_over }) => seats_over },
-        { label: 'Hours over', align: 'right', cell: ({ hours_over }) => hours_over },
-        ...counts('Units at most', 'unit_peaks'),
-        ...counts('Used so far', 'meter_totals'),
-      ]}
-    />
-</>
+      {usage.gaps && <Status tone="warn">{gapsText(usage.gaps)}</Status>}
+      <Table
+        label={period}
+        rows={usage.licenses}
+        id={({ id }) => id}
+        columns={[
+          {
+            label: period,
+            wrap: true,
+            cell: ({ id }) => grant.licenses.find((license) => license.id === id)?.name ?? id,
+          },
+          { label: 'Seats', align: 'right', cell: ({ seats }) => seatNumber(seats) },
+          { label: 'Peak', align: 'right', cell: ({ peak }) => peak },
+          { label: 'Seats over', align: 'right', cell: ({ seats_over }) => seats_over },
+          { label: 'Hours over', align: 'right', cell: ({ hours_over }) => hours_over },
+          ...counts('Units at most', 'unit_peaks'),
+          ...counts('Used so far', 'meter_totals'),
+        ]}
+      />
+    </>
   );
 }

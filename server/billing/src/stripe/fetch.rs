@@ -147,7 +147,7 @@ impl Stripe {
     }
 
     /// The earliest date from which a change of a subscription's item can be charged: the start of its period. If a
-    /// reduction has given back the `wanted` price and seats since, they were paid until then, so it is that date.
+    /// reduction has since credited the `wanted` price and seats, they were paid until then, so it is that date.
     ///
     /// Returns `None` if a schedule may have begun a phase since, or if a discount of the period has ended. Stripe would
     /// then credit the discounted price for the whole period, and charge the full one.

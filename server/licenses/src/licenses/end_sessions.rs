@@ -41,7 +41,7 @@ pub(crate) async fn end_license_sessions(
     let license = named(&api, &caller, &text).await?;
     let command = Command::EndSessions { license };
     caller.change(&api, &request.bytes, command).await?;
-    // The task continues if the call's time is over.
+    // The task continues after the call has answered.
     let closing = tokio::spawn(close_empty_holds(api.clone(), license));
     let ((), closed) = tokio::join!(wait_for_removal(&api, license), timeout(REMOVED_WITHIN, closing));
     closed.unwrap_or(Ok(Ok(()))).map_err(ApiError::internal)??;
