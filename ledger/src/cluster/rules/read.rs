@@ -56,6 +56,11 @@ impl Ledger {
         self.epochs.iter().last()
     }
 
+    /// All epochs after the first, in order.
+    pub fn epochs(&self) -> impl Iterator<Item = &Epoch> {
+        self.epochs.iter()
+    }
+
     /// The epochs that began after a gap: what happened between their `continues_from` and `began_at` is not known.
     pub fn gaps(&self) -> impl Iterator<Item = &Epoch> {
         self.epochs.iter().filter(|it| it.cause.set_back_to().is_none())

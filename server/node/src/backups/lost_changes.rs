@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use anyhow::Result;
 use backup::{Listed, Manifest, Name, Store};
+use ledger::cluster::Epoch;
 use raft::Cluster;
 use storage::checkpoint::StateFile;
 
@@ -58,7 +59,8 @@ impl LostChanges {
                 cluster.ledger(|ledger| (ledger.seq().epoch(), ledger.epoch().map(|it| it.id.to_string())));
             if !receipt.manifest.is_of_epoch(epoch, id.as_deref()) {
                 // The receipt stays unchanged, because the backup's own epoch may still run and read it.
-                self.0.insert(name, !is_ancestor(cluster, &receipt.manifest).await?);
+                let is_lost = receipt.has_lost_changes || !is_ancestor(cluster, &receipt.manifest).await?;
+                self.0.insert(name, is_lost);
                 continue;
             }
             if !receipt.has_lost_changes && is_continued(cluster, &receipt.manifest).await? == Some(false) {
@@ -77,17 +79,14 @@ impl LostChanges {
 
 /// Whether the ledger has everything that a backup of another epoch has.
 async fn is_ancestor(cluster: &Cluster, backup: &Manifest) -> Result<bool> {
-    let Some(epoch) = cluster.ledger(|ledger| ledger.epoch().cloned()) else {
-        return Ok(false);
-    };
-    // Compare the times too, because changes such as the use of a meter have no audit record.
-    if backup.epoch >= epoch.number || cluster_time(backup.at) > epoch.continues_from {
-        return Ok(false);
-    }
-    // The ledger knows only where its last epoch began, so the time alone proves nothing about older ones.
-    Ok(is_continued(cluster, backup)
-        .await?
-        .unwrap_or(backup.epoch + 1 == epoch.number))
+    let is_earlier = cluster.ledger(|ledger| {
+        let is_its = |it: &Epoch| backup.is_of_epoch(it.number, Some(&it.id.to_string()));
+        let next = ledger.epochs().find(|it| it.number > backup.epoch);
+        // Compare the times too, because changes such as the use of a meter have no audit record.
+        (backup.epoch_id.is_none() || ledger.epochs().any(is_its))
+            && next.is_some_and(|next| cluster_time(backup.at) <= next.continues_from)
+    });
+    Ok(is_earlier && is_continued(cluster, backup).await? != Some(false))
 }
 
 /// Whether the ledger has the backup's last audit record; `None` if this node cannot compare them.
