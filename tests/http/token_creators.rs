@@ -48,6 +48,7 @@ async fn invitation_works_only_while_its_creator_may_invite() {
         (json!({"role": "operator"}), false),
         (json!({"role": "owner", "disabled": true}), false),
         (json!({"disabled": false}), true),
+        (json!({"reset_access": true}), false),
     ] {
         server.patch(ANN, change).await.expect(200);
         assert_eq!(

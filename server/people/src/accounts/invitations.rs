@@ -30,6 +30,7 @@ use zeroize::Zeroizing;
 use super::person::{customer, named, role};
 use super::person_view::{Person, view};
 use super::{invitation_mail, team};
+use crate::identity::resets::Resets;
 use crate::state::PeopleApi;
 
 /// The lifetime of an invitation.
@@ -125,13 +126,17 @@ pub(super) fn usable<'a>(ledger: &'a Ledger, secret: &str, hash: &SecretHash) ->
     let Some(start) = secret.find("_per_") else {
         return Some(invitation);
     };
-    let (creator, invited) = (
-        ledger.person(secret[start + 1..].parse().ok()?)?,
-        ledger.person(invitation.person?)?,
-    );
+    let (id, _) = secret[start + 1..].rsplit_once('_')?;
+    let (creator, invited) = (ledger.person(id.parse().ok()?)?, ledger.person(invitation.person?)?);
     let may_invite =
         creator.role == Role::Owner || Some(creator.role) == invited.role.customer().map(Role::MemberAdmin);
-    (creator.disabled_at.is_none() && (may_invite || creator.id == invited.id)).then_some(invitation)
+    let is_trusted = may_invite && secret[start..] == suffix(ledger, creator.id);
+    (creator.disabled_at.is_none() && (is_trusted || creator.id == invited.id)).then_some(invitation)
+}
+
+/// The end of a link's secret. It names the creator, and how often their access was reset.
+fn suffix(ledger: &Ledger, creator: PersonId) -> String {
+    format!("_{creator}_{}", Resets::of(ledger, creator))
 }
 
 /// The link that a call creates. Repeating the call gives the same link.
@@ -150,7 +155,7 @@ impl Link {
             Actor::Token(token) => api.cluster().ledger(|ledger| api_token::creator(ledger, token)),
             Actor::System | Actor::Client => None,
         };
-        let creator = creator.map_or_default(|id| format!("_{id}"));
+        let creator = creator.map_or_default(|id| api.cluster().ledger(|ledger| suffix(ledger, id)));
         Self {
             secret: Zeroizing::new([random.as_str(), &creator].concat()),
         }
