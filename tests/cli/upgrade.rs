@@ -48,7 +48,7 @@ fn older_data_is_migrated_and_its_copy_is_kept_until_the_upgrade_is_finished() {
     assert!(!copy.join("keys.json").exists());
     let shown = dev.usher("cluster upgrade status").expect_code(0).out;
     assert!(shown.contains("run `usher cluster upgrade finish`"), "{shown}");
-    assert!(shown.contains("It is finished automatically at 20"), "{shown}");
+    assert!(shown.contains("until there is a current backup"), "{shown}");
 
     // The second call changes nothing.
     for _ in 0..2 {

@@ -68,10 +68,10 @@ def balancer(server):
 
 
 def test_an_owner_makes_a_backup_and_finishes_an_upgrade(upgraded, tab):
+    wait_for_backups(upgraded, requested=0)
     tab.open_with_token(f"{upgraded.url}/cluster", upgraded.token)
     tab.sees("finished automatically on")
     tab.refresh_until_visible(tab.text("Last good backup"))
-    wait_for_backups(upgraded, requested=0)
     backups = upgraded.folder / "backups"
     files_before = len(list(backups.iterdir()))
     tab.press("Back up now")

@@ -156,7 +156,7 @@ def test_backups_work_with_the_environment_file_and_a_writable_path(hosts: list[
             printf 'USHER_BACKUP__%s\\n' DESTINATION=/srv/backups RECOVERY_KEY={key} > /etc/usher/environment
         """)
         host.type(block("sudo systemctl restart"))
-        host.wait_until_healthy()
+        eventually(lambda host=host: host.root("usher health --ready"))
     eventually(lambda: any(host.root("find /srv/backups -type f") for host in hosts))
     # Only the service's environment has the backup settings, and each machine has a separate backup directory. So one
     # host without problems is enough.

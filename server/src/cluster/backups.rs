@@ -137,6 +137,16 @@ pub(crate) async fn get_backups(State(api): State<Api>, _: Caller, _: NoQuery) -
 
 pub(super) fn warnings(nodes: &[Asked], now: At) -> Vec<String> {
     let reports: Vec<&Report> = nodes.iter().filter_map(report).collect();
+    let lacking = last_good(&reports).filter(|good| good.audit_missing > 0).map(|good| {
+        let count = good.audit_missing;
+        format!("The last backup lacks {count} audit records that its node did not have. Keep the earlier backups.")
+    });
+    problems(nodes, now).into_iter().chain(lacking).collect()
+}
+
+/// The warnings that a person can end.
+fn problems(nodes: &[Asked], now: At) -> Vec<String> {
+    let reports: Vec<&Report> = nodes.iter().filter_map(report).collect();
     let mut warnings = cluster_warnings(&reports, now);
     if !reports.is_empty() {
         warnings.extend(nodes.iter().filter_map(|node| node_warning(node, last_good(&reports))));
@@ -155,7 +165,7 @@ pub(super) fn warnings(nodes: &[Asked], now: At) -> Vec<String> {
 pub(super) fn need_attention(nodes: &[Asked], now: At, formed_at: Option<At>) -> bool {
     let is_new = formed_at.is_some_and(|at| now.since(at) < SET_UP_WITHIN);
     let lacks_first = nodes.iter().filter_map(report).all(|it| it.last_good.is_none());
-    warnings(nodes, now).len() > usize::from(is_new && lacks_first)
+    problems(nodes, now).len() > usize::from(is_new && lacks_first)
 }
 
 fn lost_changes_warning(Ahead { count, newest }: &Ahead) -> String {
@@ -209,12 +219,6 @@ fn cluster_warnings(reports: &[&Report], now: At) -> Vec<String> {
         warnings.push(format!(
             "A backup was due at {}. To see why it fails, run `usher backup create`.",
             Timestamp(due)
-        ));
-    }
-    if good.audit_missing > 0 {
-        warnings.push(format!(
-            "The last backup lacks {} audit records that its node did not have. Keep the earlier backups.",
-            good.audit_missing
         ));
     }
     warnings

@@ -249,7 +249,7 @@ pub(super) async fn view(api: &Api) -> ClusterView {
                 || quota_warnings::quota(api.space(ledger)).is_some()
         });
     // These notices end without a person's help.
-    let passing = of_nodes.erasing.into_iter().chain(new_epoch_notice(api)).collect();
+    let passing = of_nodes.passing.into_iter().chain(new_epoch_notice(api)).collect();
     let missing = api.cluster().audit_missing();
     let read = |ledger: &Ledger| {
         let present = ledger.nodes().filter(|node| node.removed_at.is_none());

@@ -21,11 +21,11 @@ const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
 /// What the nodes report about themselves.
 #[derive(Default)]
 pub(crate) struct OfNodes {
-    /// One notice for each node with low memory or disk space, refused connections or a closed public port, and one for
+    /// One notice for each node with low memory or disk space or a closed public port, and one for
     /// each worker that has panicked recently.
     pub(super) notices: Vec<String>,
-    /// One notice for each node that has not finished an erasure.
-    pub(super) erasing: Vec<String>,
+    /// The notices that end without a person's help: refused connections, and an unfinished erasure.
+    pub(super) passing: Vec<String>,
     /// The reports of the nodes that responded.
     pub(super) reports: Vec<Asked>,
     /// The private keys that were left on nodes, each as `NODE:PATH`.
@@ -66,7 +66,7 @@ pub(crate) async fn of_nodes(cluster: &Cluster, status: &ClusterStatus, own: &Ce
     );
     for one in join_all(each).await.into_iter().flatten() {
         all.notices.extend(one.notices);
-        all.erasing.extend(one.erasing);
+        all.passing.extend(one.passing);
         all.reports.extend(one.reports);
         all.private_keys.extend(one.private_keys);
         all.acme.extend(one.acme);
@@ -104,10 +104,10 @@ async fn of_node(cluster: &Cluster, node: NodeId, own: &Certificates) -> Option<
     };
     let memory = about.memory.and_then(MemoryUse::warning);
     let short = memory.into_iter().chain(facts.disk_free_bytes.and_then(disk::warning));
-    let short = short.chain(about.refused_connection.take());
     let erasing =
         "is still removing erased personal data from its files. Its answers and backups already leave it out.";
-    let erasing = (about.is_erasing == Some(true)).then(|| format!("Node {node} ({node_name}) {erasing}"));
+    let erasing = (about.is_erasing == Some(true)).then(|| erasing.to_owned());
+    let passing = about.refused_connection.take().into_iter().chain(erasing);
     // Skip the responding node's own port error, which is already reported with its public certificates.
     let port = about.port_error.take().filter(|_| node != cluster.me());
     let short =
@@ -120,7 +120,9 @@ async fn of_node(cluster: &Cluster, node: NodeId, own: &Certificates) -> Option<
         certificates,
         acme: Vec::from_iter(about.acme.take().map(|settings| (Arc::clone(&node_name), settings))),
         private_keys: private_keys.map(|path| format!("{node_name}:{path}")).collect(),
-        erasing: Vec::from_iter(erasing),
+        passing: passing
+            .map(|text| format!("Node {node} ({node_name}) {text}"))
+            .collect(),
         reports: vec![Asked {
             id: node.get(),
             name: node_name.to_string(),

@@ -37,7 +37,7 @@ pub(crate) async fn current(api: &Api) -> Vec<Problem> {
     let public = PublicCertificate::all(api).into_iter().filter_map(|it| it.problem);
     add(Subject::PublicCertificates, public.collect(), None);
     add(Subject::Backups, backups::warnings(&nodes, status.at), None);
-    add(Subject::Resources, [of_nodes.notices, of_nodes.erasing].concat(), None);
+    add(Subject::Resources, [of_nodes.notices, of_nodes.passing].concat(), None);
     // Subjects are stored, and nodes of 0.5.0 cannot read a new one.
     add(
         Subject::Resources,

@@ -165,13 +165,15 @@ pub(super) async fn print(client: &Client, output: Output) -> Answered {
     if let Some(notices) = cluster.json_mut().get_mut("notices").and_then(Value::as_array_mut) {
         notices.extend(sealed.warnings.into_iter().map(Value::from));
     }
-    let unfinished = if upgrade.waits_for_backup() == Some(true) {
-        "\nAn upgrade is not finished; see `usher cluster upgrade status`. It waits for a current backup.\n"
-    } else if upgrade.finished() == Some(false) {
-        "\nAn upgrade is not finished; see `usher cluster upgrade status`.\n"
-    } else {
-        ""
-    };
+    let unfinished =
+        if upgrade.waits_for_backup() == Some(true) && upgrade.waiting_for().is_empty() && upgrade.held_by().is_empty()
+        {
+            "\nAn upgrade is not finished; see `usher cluster upgrade status`. It waits for a current backup.\n"
+        } else if upgrade.finished() == Some(false) {
+            "\nAn upgrade is not finished; see `usher cluster upgrade status`.\n"
+        } else {
+            ""
+        };
     let answer = json!({
            "state": state.word(),
            "reason": state.in_words(&cluster).as_text(),

@@ -14,7 +14,7 @@ use super::{DAY_MS, Life};
 /// How long before an expiry its warning must appear: two weeks, plus the longest time between two checks.
 const ANNOUNCED_BEFORE: Span = Span::from_ms(20 * DAY_MS);
 
-/// Whether the cluster is healthy, by the same rule as `usher status`.
+/// Whether the cluster can lose a node and serves applications. `usher status` also needs that, and no warning.
 pub(super) fn is_healthy(status: &Value) -> bool {
     status["tolerance"].as_u64() >= Some(1) && status["impairment"].is_null()
 }
