@@ -71,6 +71,8 @@ def test_every_object_of_the_stripe_mock_matches_the_types_of_stripes_node_sdk(s
         session = stripe.call("POST", "/v1/checkout/sessions", order | {"invoice_creation.enabled": True})["id"]
         stripe.pay_checkout(session, by_debit=True)
         stripe.settle_payment(session, succeeds)
+    invoice = stripe.store.all("invoice")[-1]["id"]
+    stripe.call("POST", "/v1/credit_notes", {"invoice": invoice, "amount": 100, "out_of_band_amount": 100})
     objects = public(list(stripe.store.objects.values()))
     assert {each["object"] for each in objects} == set(PREFIXES)
 

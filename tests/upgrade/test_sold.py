@@ -78,6 +78,7 @@ def test_sold_licenses_read_the_same_and_follow_their_next_payment(vendor: Vendo
 
     usher.node.stop()
     usher.node.usher = binary
+    usher.node.set(log="usher_billing=info")
     usher.node.start_dev(f"--set=stripe.api_url={stripe.url}", "--set=upgrade.finish=manual")
     shop.sync()
     assert usher.must("GET", "/cluster")["cluster_version"] == 5

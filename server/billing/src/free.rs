@@ -75,7 +75,7 @@ pub(crate) fn grant(
     let updates_until = updates_of_plan(ledger, offer.plan, ledger.at());
     let sale = Sale {
         updates_until: updates_until.filter(|_| !ledger.supports(Feature::Sales)),
-        free_plan: ledger.supports(Feature::Sales).then_some(offer.plan),
+        free: ledger.supports(Feature::Sales).then_some((offer.plan, expires_at)),
         ..sale
     };
     transaction

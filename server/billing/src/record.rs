@@ -304,9 +304,9 @@ pub(crate) struct Sale {
     /// since cluster version 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) base: Option<Base>,
-    /// The plan that a free or trial license was given with. Stored since cluster version 6.
+    /// The plan and the end that a free or trial license was given with. Stored since cluster version 6.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) free_plan: Option<PlanId>,
+    pub(crate) free: Option<(PlanId, Option<At>)>,
 }
 
 /// What a license had before the first payment for it. Its plan, seats and updates are copies, as in [`Sale`].
@@ -351,7 +351,7 @@ impl Sale {
             updates_until: None,
             updates_given: None,
             base: None,
-            free_plan: None,
+            free: None,
         }
     }
 
@@ -409,13 +409,13 @@ impl Sale {
         DocumentId::from_bytes(*license.as_bytes())
     }
 
-    /// A free or trial license counts as sold by hand once staff have moved it to another plan.
+    /// A free license counts as sold by hand once staff have moved it to another plan, and a trial once they have also
+    /// given it another end.
     pub(crate) fn of(ledger: &Ledger, license: LicenseId) -> Option<Stored<Self>> {
         let mut stored = documents::get::<Self>(ledger, Self::id(license))?;
-        if stored
-            .value
-            .free_plan
-            .is_some_and(|plan| ledger.license(license).is_some_and(|it| it.plan != plan))
+        if let Some(((plan, end), license)) = stored.value.free.zip(ledger.license(license))
+            && license.plan != plan
+            && (end.is_none() || license.expires_at != end)
         {
             stored.value.origin = LicenseSource::Manual;
         }
