@@ -9,7 +9,6 @@ use crate::invariants::step::Step;
 use crate::ledger::Ledger;
 use crate::meter::{AMOUNT_MAX, Balance, Hold, MeterAccount, MeterChange, MeterEvent, Source};
 use crate::outcome::Outcome;
-use crate::version::Feature;
 
 /// What the holds of a meter hold of some sources.
 fn held(ledger: &Ledger, license: LicenseId, meter: &str, counts: impl Fn(Source) -> bool) -> u64 {
@@ -147,7 +146,7 @@ fn repair_is_no_overage(step: Step<'_>) -> Verdict {
     let Command::Report(report) = &step.proposal.command else {
         return Ok(());
     };
-    let is_repair = |hold: &&Hold| hold.epoch < step.after.seq().epoch() || step.after.awaits_repair(hold);
+    let is_repair = |hold: &&Hold| step.after.repair_of(hold).is_some();
     let Some(hold) = step.before.meters.holds.get(&report.hold).filter(is_repair) else {
         return Ok(());
     };
@@ -158,11 +157,7 @@ fn repair_is_no_overage(step: Step<'_>) -> Verdict {
         .get(&(hold.license, MeterId::of(&hold.meter)));
     let after = step.after.meter_account(hold.license, &hold.meter);
     let holds = after.map_or(0, MeterAccount::overage) <= before.map_or(0, MeterAccount::overage);
-    require(
-        "RepairIsNoOverage",
-        holds || !step.after.supports(Feature::Past),
-        || format!("{before:?} became {after:?}"),
-    )
+    require("RepairIsNoOverage", holds, || format!("{before:?} became {after:?}"))
 }
 
 /// TopUpsLast: only use and a removal take from a top-up. The end of a period touches none.

@@ -28,7 +28,7 @@ pub(crate) mod rules {
     mod overage;
     pub(crate) mod period;
     pub(crate) mod read;
-    mod restored;
+    pub(crate) mod restored;
     pub(crate) mod terms;
     pub(crate) mod version_5;
 }

@@ -27,7 +27,7 @@ impl World {
     /// The periods that were closed since the last call, each with its customer.
     fn closed(&mut self) -> Vec<(CustomerId, Balance)> {
         let events = self.events().into_iter();
-        let with = |(event, it): (_, Balance)| Some((self.ledger.closed_with(LICENSE, "pages", &event)?.customer, it));
+        let with = |(event, it): (_, Balance)| Some((self.ledger.closed_with(LICENSE, &it, &event)?.customer, it));
         events.filter_map(with).collect()
     }
 
@@ -116,17 +116,14 @@ fn an_unlimited_meter_counts_lost_use_only_within_its_period() {
 }
 
 #[test]
-fn two_periods_never_have_the_same_start_after_the_clock_was_set_back() {
-    let mut world = World::metered(limited(100, Period::Month));
-    let seat = world.seat(1);
-    world.spend(seat, 10).unwrap();
-    world.pass(days(1));
-    let now = world.at;
-    world.pass(days(1_000));
-    world.spend(seat, 20).unwrap();
-    let first = world.closed()[0].1.from;
+fn a_clock_that_is_set_back_loses_no_overage() {
+    let mut world = World::metered(with_overage(100, 70));
+    let (hold, now) = (world.hold_of(1), world.at);
+    world.report(report(hold, 1, 0, 150)).unwrap();
+    world.pass(Span::from_secs(3_600));
     world.begin_epoch(world.ledger.rows().collect(), EpochCause::ClockSetBack { to: now });
-    assert!(first < world.balance().from);
+    world.report(report(hold, 2, 150, 150)).unwrap();
+    assert_eq!(world.balance().overage, 50);
 }
 
 #[derive(Debug, Clone, Copy)]

@@ -8,10 +8,11 @@ use ledger::Ledger;
 use ledger::audit::{AuditEvent, Topic};
 use ledger::id::{CustomerId, LicenseId, Seq};
 use ledger::meter::{Balance, ClosedWith};
-use ledger::time::Span;
+use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
 use storage::checkpoint::Order;
 use tokio::time::{Instant, sleep};
+use usher_analytics::history::Period;
 use usher_api::Api;
 use usher_api::auth::access::Vendor::Auditor;
 use usher_api::auth::access::staff;
@@ -29,6 +30,7 @@ use usher_api::http::time::{Timestamp, end};
 use usher_api::routes::{Routes, routes};
 use utoipa::{IntoParams, ToSchema};
 
+use crate::history::license_history::whole;
 use crate::history::scan::decode;
 use crate::seen::seen_customer;
 
@@ -167,7 +169,8 @@ impl PeriodQuery {
 /// Makes sure that this node has a record of every period that has ended.
 async fn require_all_records(api: &Api) -> Result<(), ApiError> {
     let again = |detail| Err(ApiError::new(Code::Overloaded, detail).retry_after(Span::from_secs(5)));
-    if api.cluster().history().audit_missing() > 0 {
+    let missing = api.cluster().history().audit_missing();
+    if missing > 0 && api.cluster().audit_missing().values().any(|other| *other < missing) {
         return again(
             "This node is still copying the audit log, so its list would lack periods. Try another node, or try again.",
         );
@@ -205,6 +208,14 @@ async fn list_meter_periods(
     };
     require_all_records(&api).await?;
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
+    // No node has these records any more.
+    let asked = Period {
+        from: query.from.map_or_default(|it| it.0),
+        to: At::MAX,
+    };
+    if let (known, false) = whole(file, asked).await? {
+        page.gaps.insert(0, Gap::new(asked.from, known.from));
+    }
     // A period is recorded at its end or later.
     let start = match query.from {
         Some(Timestamp(at)) => file.audit_index_at(at).await.map_err(ApiError::internal)?,
@@ -224,7 +235,7 @@ async fn list_meter_periods(
                 else {
                     return None;
                 };
-                let with = ledger.closed_with(*license, &balance.meter, event)?;
+                let with = ledger.closed_with(*license, balance, event)?;
                 // The use of a redeemable license is its buyer's, and not the reseller's.
                 let is_hidden = caller.customer().is_some() && ledger.is_redeemable(*license);
                 (query.wants(balance) && customer.is_none_or(|it| it == with.customer) && !is_hidden)

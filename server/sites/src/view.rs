@@ -221,11 +221,10 @@ impl UsageSummary {
                          higher total is kept",
                         std::mem::replace(after, *before)
                     ),
-                    None if *before > 0 => {
-                        "and this one lacks that license. If another one has taken over its pools, that \
-                                            one's total includes it. Otherwise this is its final total"
-                            .to_owned()
-                    }
+                    None if *before > 0 => String::from(
+                        "and this one lacks that license. If another one has taken over its pools, that one's total \
+                         includes it. Otherwise this is its final total",
+                    ),
                     _ => continue,
                 };
                 warnings.push(format!(

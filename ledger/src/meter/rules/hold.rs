@@ -143,8 +143,7 @@ impl Ledger {
 
     /// Books the growth of the total, and returns what has paid for it.
     fn book_total(&mut self, draft: &mut Draft, hold: &mut Hold, report: &Report) -> Vec<Portion> {
-        // The total of a lost hold has use from any time, which another backup may even have counted.
-        let since = Some(hold.reported_at).filter(|_| !self.awaits_repair(hold));
+        let repair = self.repair_of(hold);
         // A restore can have lost any ceiling, and the top-up or the plan that paid for it.
         if hold.epoch < self.meta.seq.epoch() {
             (hold.epoch, hold.sequence, hold.leeway) = (self.meta.seq.epoch(), 0, AMOUNT_MAX);
@@ -153,8 +152,8 @@ impl Ledger {
         let covered = split_off_first(&mut hold.portions, growth);
         let above = growth - sum(&covered);
         let (mut paid, mut only_shown) = (Vec::new(), report.not_counted.saturating_sub(hold.not_counted));
-        if self.awaits_repair(hold) {
-            only_shown += self.book_repair(draft, since, covered, above);
+        if let Some(repair) = repair {
+            only_shown += self.book_repair(draft, repair, covered, above);
         } else {
             for portion in covered {
                 paid.extend(self.book_held(draft, portion));

@@ -169,8 +169,6 @@ impl Ledger {
         let ahead = self.meters.accounts.iter().filter(|account| account.changed_at > to);
         for mut account in ahead.cloned().collect::<Vec<_>>() {
             let (from, until) = self.period_around(account.license, account.period, to);
-            // The wrong clock may have closed a period that began at `from`, and a start identifies its period.
-            let from = if self.supports(Feature::Past) { to } else { from };
             (account.from, account.until, account.changed_at) = (account.from.min(from), until, to);
             account.days.retain(|day, _| *day <= to.day());
             self.meters.put_account(account);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::id::{HoldId, HolderKey, LicenseId, MeterId, TopUpId};
 use crate::ledger::Ledger;
 use crate::meter::{Balance, ClosedWith, Hold, Meter, MeterAccount, MeterEvent, Period, TopUp};
-use crate::time::At;
+use crate::time::{At, Span};
 
 impl Ledger {
     /// The meters of a license in name order, as they apply to it.
@@ -44,13 +44,18 @@ impl Ledger {
     }
 
     /// What the license had when the period of this event ended; `None` if the event closes no period.
-    pub fn closed_with(&self, license: LicenseId, meter: &str, event: &MeterEvent) -> Option<ClosedWith> {
+    pub fn closed_with(&self, license: LicenseId, balance: &Balance, event: &MeterEvent) -> Option<ClosedWith> {
         match *event {
             MeterEvent::PeriodClosedWith(with) => Some(with),
             MeterEvent::PeriodClosed { plan } => Some(ClosedWith {
                 customer: self.first_customer(self.license(license)?),
                 plan,
-                period: (self.plan_settings(plan).meters.get(meter)).map_or(Period::Never, |it| it.period),
+                // Only the length is known. The plan's meter can change, and the period's id must not.
+                period: match balance.until?.since(balance.from) {
+                    length if length <= Span::from_days(1) => Period::Day,
+                    length if length <= Span::from_days(62) => Period::Month,
+                    _ => Period::Year,
+                },
             }),
             MeterEvent::Reached { .. } | MeterEvent::HoldCharged { .. } => None,
         }

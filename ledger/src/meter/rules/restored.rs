@@ -9,18 +9,33 @@ use crate::meter::{AMOUNT_MAX, Hold, Portion};
 use crate::time::At;
 use crate::version::Feature;
 
+/// Why a hold's next report repeats use.
+#[derive(Clone, Copy)]
+pub(crate) enum Repair {
+    /// The hold was in the backup, with a report of this time.
+    Restored(At),
+    /// The hold replaces a lost one. Its total has use from any time, which another backup may even have counted.
+    Replacement,
+}
+
 impl Ledger {
-    /// Whether a hold has had no report since it was restored, or since it replaced a lost one.
-    pub(crate) fn awaits_repair(&self, hold: &Hold) -> bool {
-        (hold.sequence, hold.leeway) == (0, AMOUNT_MAX) && self.supports(Feature::Past)
+    pub(crate) fn repair_of(&self, hold: &Hold) -> Option<Repair> {
+        // Only a replacement is opened with this leeway.
+        let repair = if (hold.sequence, hold.leeway) == (0, AMOUNT_MAX) {
+            Repair::Replacement
+        } else {
+            self.gaps().find(|it| it.number > hold.epoch)?;
+            Repair::Restored(hold.reported_at)
+        };
+        self.supports(Feature::Past).then_some(repair)
     }
 
-    /// Counts the use of that report: what was `covered` by the hold, and the amount `above` it. It began at `since`,
-    /// if that is known. Returns the part that is only shown.
+    /// Counts the use of that report: what was `covered` by the hold, and the amount `above` it. Returns the part that
+    /// is only shown.
     pub(super) fn book_repair(
         &mut self,
         draft: &mut Draft,
-        since: Option<At>,
+        repair: Repair,
         covered: Vec<Portion>,
         mut above: u64,
     ) -> u64 {
@@ -32,7 +47,7 @@ impl Ledger {
             return 0;
         }
         // All use of an unlimited meter may be billed, so it counts only if it cannot belong to an earlier period.
-        if since.is_none_or(|since| since < draft.account.from) {
+        if !matches!(repair, Repair::Restored(since) if draft.account.from <= since) {
             return above;
         }
         self.book(draft, above);

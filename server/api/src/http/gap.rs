@@ -56,8 +56,14 @@ impl PeriodIdentity {
         };
         let (from, until) = (Timestamp(balance.from), balance.until.map(Timestamp));
         let mut earlier = ledger.gaps().filter(|it| it.number <= by.epoch());
+        // A clock that was set back passes the same starts again.
+        let set_backs = ledger
+            .epochs()
+            .filter(|it| it.number <= by.epoch() && it.cause.set_back_to().is_some());
+        let pass = set_backs.count();
+        let pass = if pass > 0 { format!("/{pass}") } else { String::new() };
         Self {
-            id: format!("{license}/{}/{kind}/{from}", balance.meter),
+            id: format!("{license}/{}/{kind}/{from}{pass}", balance.meter),
             complete: Gap::within(ledger, Some(from), until).is_empty(),
             may_be_invoiced: earlier.any(|it| until <= Some(Timestamp(it.began_at))),
         }

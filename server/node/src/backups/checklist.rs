@@ -18,7 +18,7 @@ const STEPS: [(Applies, &str); 9] = [
     ),
     (
         has_meters,
-        "Meters: add the lost top-ups again within a day. Compare each period that `usher license meter-periods` marks as \"may be invoiced already\" with your invoices.",
+        "Meters: add the lost top-ups again within a day. Compare each period that `usher license meter-periods` marks as incomplete with your invoices.",
     ),
     (
         |it| has(it, "batches"),

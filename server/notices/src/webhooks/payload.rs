@@ -195,7 +195,7 @@ impl Occurrence {
                 (format!("{id} {record}"), data)
             }
             Subject::Period(id, by, balance, event) => {
-                let with = ledger.closed_with(id, &balance.meter, &event)?;
+                let with = ledger.closed_with(id, &balance, &event)?;
                 let period = PeriodIdentity::of(ledger, id, with.period, &balance, by);
                 let mut data = license(ledger, id)?;
                 data["customer"] = json!(with.customer.to_string());

@@ -242,7 +242,7 @@ async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At
 }
 
 /// The part of a period for which this node has the complete history, and whether that is the whole period.
-async fn whole(file: &StateFile, period: Period) -> Result<(Period, bool), ApiError> {
+pub(crate) async fn whole(file: &StateFile, period: Period) -> Result<(Period, bool), ApiError> {
     let kept = file.audit_kept().await.map_err(ApiError::internal)?;
     if kept.whole_from == 0 {
         return Ok((period, true));

@@ -42,7 +42,7 @@ pub(super) const REPORT_BYTES_MAX: usize = 1 << 20;
 #[derive(Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewUsageReport {
-    /// The start of the period, at most 366 days before `to`. Its whole day in UTC is reported. Default: 90 days before `to`.
+    /// The start of the period, at most 366 days before `to`. A period of more than a day begins at midnight in UTC. Default: 90 days before `to`.
     from: Option<Timestamp>,
     /// The end of the period, at the latest now. Default: now.
     #[serde(default, deserialize_with = "end")]
@@ -92,11 +92,9 @@ pub(super) async fn report_site_usage(
     if api.cluster().history().audit_missing() > 0 {
         return Err(impossible(request::INCOMPLETE));
     }
-    // The vendor does not add up the parts of a day, so each report has its first day whole.
-    let from = At::from_ms(from.day() * 86_400_000)
-        .max(days_before(to, 366))
-        .min(from)
-        .max(kept_from);
+    // The vendor does not add up the parts of a day, so a report of several days has its first day whole.
+    let midnight = At::from_ms(from.day() * 86_400_000).max(days_before(to, 366));
+    let from = if from < days_before(to, 1) { midnight } else { from }.max(kept_from);
     let (is_exact, mut licenses) = (states_each_hour(&grant), Vec::new());
     for license in &grant.licenses {
         licenses.push(usage_of(&api, license, (from, to), is_exact).await?);
