@@ -105,3 +105,50 @@ async fn connection_with_an_incomplete_request_becomes_evictable_after_two_secon
     ];
     assert!(explained.iter().all(|part| notices.contains(part)), "{notices}");
 }
+
+#[tokio::test]
+async fn connection_without_a_whole_request_gives_way_to_another_address_at_once() {
+    let server = limited(3, 3).await;
+    let mut stalled = Vec::new();
+    for _ in 0..3 {
+        let mut stream = connect(&server, 2).await;
+        let head = "PUT /api/v1/licenses/heartbeat HTTP/1.1\r\nContent-Type: application/json\r\nContent-Length: 9\r\n";
+        stream
+            .write_all(format!("{head}Expect: 100-continue\r\n\r\n").as_bytes())
+            .await
+            .unwrap();
+        // The server now waits for the body.
+        stream.read_exact(&mut [0; 12]).await.unwrap();
+        stalled.push(stream);
+    }
+    idle(&server, 3).await;
+}
+
+#[tokio::test]
+async fn http2_requests_with_a_body_are_limited_on_all_connections_together() {
+    const HEADERS: u8 = 1;
+    let frame = |kind, flags, stream, payload: &[u8]| {
+        [
+            &[0, 0, u8::try_from(payload.len()).unwrap(), kind, flags, 0, 0, 0, stream],
+            payload,
+        ]
+        .concat()
+    };
+    // In HPACK: POST, http, the path, the host, and the type of the body.
+    let head = b"\x83\x86\x04\x18/api/v1/licenses/acquire\x01\x01a\x0f\x10\x10application/json";
+    let server = limited(8, 8).await;
+    let mut stream = connect(&server, 2).await;
+    let mut sent = [&b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"[..], &frame(4, 0, 0, &[])].concat();
+    sent.extend(
+        [1, 3, 5, 7]
+            .into_iter()
+            .flat_map(|number| frame(HEADERS, 4, number, head)),
+    );
+    stream.write_all(&sent).await.unwrap();
+    let mut received = [0; 9];
+    while received[3] != HEADERS {
+        stream.read_exact(&mut vec![0; received[2].into()]).await.unwrap();
+        timeout(SOON, stream.read_exact(&mut received)).await.unwrap().unwrap();
+    }
+    assert_eq!(received[8], 7, "the first stream that is answered");
+}

@@ -47,6 +47,8 @@ struct State {
     head_since: Option<Instant>,
     /// The protocol, from the first request on. With HTTP/2, bytes between requests do not begin a new request.
     version: Option<Version>,
+    /// Whether an answer has begun.
+    has_answered: bool,
 }
 
 impl Activity {
@@ -62,6 +64,7 @@ impl Activity {
             active_at: now,
             head_since: None,
             version: None,
+            has_answered: false,
         };
         Arc::new(Self {
             head_within,
@@ -71,7 +74,7 @@ impl Activity {
     }
 
     /// Waits until the connection times out. Meanwhile, passes the time since which the connection is idle to
-    /// `set_idle`, and whether it has had a request. Poll this future after the connection's future.
+    /// `set_idle`, and whether it has had a whole request. Poll this future after the connection's future.
     ///
     /// The timer is reset only if it has fired or would fire too late, so a busy connection does not touch the timer.
     pub(crate) async fn timed_out(&self, mut set_idle: impl FnMut(Option<Instant>, bool)) {
@@ -79,8 +82,7 @@ impl Activity {
         poll_fn(|cx| {
             loop {
                 let (deadline, idle_from, now) = (self.deadline(), self.idle_from(), Instant::now());
-                let is_used = self.state().version.is_some();
-                set_idle(idle_from.filter(|from| *from <= now), is_used);
+                set_idle(idle_from.filter(|from| *from <= now), self.is_used());
                 if deadline.is_some_and(|deadline| deadline <= now) {
                     return Poll::Ready(());
                 }
@@ -95,6 +97,17 @@ impl Activity {
             }
         })
         .await;
+    }
+
+    fn is_used(&self) -> bool {
+        let state = self.state();
+        // With HTTP/2, a request is not known to be incomplete until its own task has run.
+        state.has_answered || (state.requests > state.incomplete && state.version < Some(Version::HTTP_2))
+    }
+
+    /// Whether a request is being answered.
+    pub(crate) fn has_request(&self) -> bool {
+        self.state().requests > 0
     }
 
     /// When the connection times out; `None` while a request is being handled. Sending a response body has no time
@@ -181,6 +194,7 @@ impl Answering {
     pub(crate) fn sending(self, body: Body) -> Sending {
         let mut state = self.0.state();
         state.bodies += 1;
+        state.has_answered = true;
         state.sent_at = Instant::now();
         drop(state);
         Sending {

@@ -103,7 +103,7 @@ struct OfSource {
     /// The open connections. Dropping a sender evicts its connection.
     open: BTreeMap<u64, oneshot::Sender<()>>,
     idle: BTreeSet<(Instant, u64)>,
-    /// The connections that have had no request yet. Those of a proxy are left out.
+    /// The connections that have had no whole request yet. Those of a proxy are left out.
     unused: BTreeSet<u64>,
 }
 
@@ -222,7 +222,11 @@ impl OfSource {
 }
 
 impl Place {
-    /// Records that the connection has had a request.
+    pub(super) const fn is_of_proxy(&self) -> bool {
+        self.source.is_proxy
+    }
+
+    /// Records that the connection has had a whole request.
     pub(super) fn set_used(&mut self) {
         if !std::mem::replace(&mut self.is_used, true) {
             self.connections.table().change(self.source, |own| {

@@ -96,6 +96,12 @@ impl ServeLimits {
             .then(|| (StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE, [(CONNECTION, "close")]).into_response())
     }
 
+    /// How many requests with a body may run beside the first one of their HTTP/2 connection, on all connections
+    /// together. Each takes as much memory as a connection, before any handler can refuse it.
+    pub(super) const fn further_requests_max(&self) -> usize {
+        self.connections_max.div_ceil(4)
+    }
+
     /// Reduces the limits to what a node with this much memory can hold.
     #[must_use]
     pub fn within_memory(self, bytes: u64) -> Self {

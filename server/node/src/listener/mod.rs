@@ -20,15 +20,18 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::body::Body;
-use axum::http::{Request, Response};
+use axum::http::header::RETRY_AFTER;
+use axum::http::{Request, Response, StatusCode};
+use axum::response::IntoResponse;
 use futures::{FutureExt, Stream, StreamExt, stream};
+use http_body::Body as _;
 use hyper::body::Incoming;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto;
 use raft::platform::{BoxFuture, BoxStream, Listener};
 use rustls::server::Acceptor;
-use tokio::sync::watch;
+use tokio::sync::{Semaphore, watch};
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::{sleep, timeout};
 use tokio_rustls::server::TlsStream;
@@ -151,6 +154,7 @@ struct Shared {
     limits: ServeLimits,
     builder: auto::Builder<TokioExecutor>,
     handshakes: HandshakeQueue,
+    further_requests: Arc<Semaphore>,
     metrics: Arc<Metrics>,
 }
 
@@ -172,6 +176,7 @@ pub async fn serve(
         limits,
         builder: builder(&limits),
         handshakes: HandshakeQueue::new(),
+        further_requests: Arc::new(Semaphore::new(limits.further_requests_max())),
         metrics,
     });
     let places = Connections::new(limits, ports.proxies.clone(), shared.metrics.connections());
@@ -301,6 +306,7 @@ impl Shared {
         mut draining: watch::Receiver<bool>,
     ) {
         let activity = Activity::new(self.limits.head_within, self.limits.idle_max);
+        let is_of_proxy = place.is_of_proxy();
         let mut timed_out = pin!(activity.timed_out(|since, is_used| {
             place.set_idle(since);
             if is_used {
@@ -315,14 +321,22 @@ impl Shared {
         let Some(stream) = secured else { return };
         let io = TokioIo::new(Watched::new(stream, &activity));
         let service = service_fn(|request: Request<Incoming>| {
+            let is_further = activity.has_request() && !request.body().is_end_stream() && !is_of_proxy;
+            let permit = is_further
+                .then(|| Arc::clone(&self.further_requests).try_acquire_owned())
+                .transpose();
             let answering = activity.request(&request);
-            let answer = if let Some(refusal) = self.limits.refuse_head(&request) {
+            let busy = || (StatusCode::SERVICE_UNAVAILABLE, [(RETRY_AFTER, "1")]).into_response();
+            let answer = if let Some(refusal) = self.limits.refuse_head(&request).or(permit.is_err().then(busy)) {
                 std::future::ready(refusal).left_future()
             } else {
                 let request = with_peer(watched_body(request, &activity), from);
                 self.routes.answer(request).right_future()
             };
-            answer.map(|response| Ok::<_, Infallible>(response.map(|body| answering.sending(body))))
+            answer.map(|response| {
+                drop(permit);
+                Ok::<_, Infallible>(response.map(|body| answering.sending(body)))
+            })
         });
         let mut connection = pin!(self.builder.serve_connection(io, service));
         let ended = tokio::select! {
