@@ -126,6 +126,8 @@ RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
     ("docs/sell/meters.md", "sh", "", lambda reader: reader.activator.type_and_remember),
     ("docs/sell/meters.md", "python", "", Elsewhere("`make conformance` runs these calls")),
     ("docs/sell/mail.md", "text", "", Elsewhere("it needs a tenant at Microsoft")),
+    ("docs/manage/license-dates.md", "text", "", Elsewhere("tests/http checks these sentences")),
+    ("docs/sell/other-shops.md", "json", "", Elsewhere("`make selling` states such sales")),
     ("docs/sell/mail.md", "sh", "", Elsewhere("`make selling` runs it")),
     ("docs/sell/webhooks.md", "sh", "", Elsewhere("`make selling` runs it")),
     ("docs/sell/webhooks.md", "python", "", Elsewhere("`make selling` runs it")),
