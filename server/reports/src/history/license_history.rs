@@ -85,7 +85,7 @@ pub(crate) async fn with_sites(
         let others = api.cluster().ledger(|ledger| Others::of(ledger, license));
         let mut seats = BTreeMap::new();
         for other in others.included() {
-            seats.insert(other, seat_limits(api, other, history.period).await?);
+            seats.insert(other, seat_limits(api, other, history.period, SeatLimit::total).await?);
         }
         if !seats.is_empty() {
             others.add_seats(Arc::make_mut(&mut history), &seats);
@@ -272,13 +272,19 @@ async fn plans_and_validity(file: &StateFile, facts: &LedgerFacts) -> Result<(BT
     Ok((plans, validity))
 }
 
-async fn seat_limits(api: &Api, license: LicenseId, period: Period) -> Result<SeatLimits, ApiError> {
+/// A license's seats in a period. `count` says whether they include overage.
+pub(crate) async fn seat_limits(
+    api: &Api,
+    license: LicenseId,
+    period: Period,
+    count: fn(SeatLimit) -> u32,
+) -> Result<SeatLimits, ApiError> {
     let facts = ledger_facts(api, license, (None, None))?;
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
     let (plans, _) = plans_and_validity(file, &facts).await?;
     let (first, changes) = limits(file, plans, period, &facts).await?;
-    let events: Vec<_> = changes.iter().map(|it| it.event(SeatLimit::total)).collect();
-    Ok(SeatLimits::new(period.from, first.total(), events.iter()))
+    let events: Vec<_> = changes.iter().map(|it| it.event(count)).collect();
+    Ok(SeatLimits::new(period.from, count(first), events.iter()))
 }
 
 /// A new seat limit, with the index and the time of its audit record.

@@ -14,6 +14,7 @@ pub mod report;
 use std::ops::RangeInclusive;
 
 use ledger::Ledger;
+use ledger::catalogue::SeatLimit;
 use ledger::id::LicenseId;
 use ledger::time::{At, Hour, Span};
 use trust::{LicenseUsage, UsageClaims, UsedHour};
@@ -22,6 +23,8 @@ use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_node::documents::Transaction;
 use usher_node::signer::point;
+
+use crate::history::license_history::seat_limits;
 
 /// Stores what a site's report says about a license. Reports may overlap, and be imported in any order. Returns the
 /// hours of the report's period, with the highest figures that any report had for them.
@@ -36,6 +39,7 @@ pub async fn import(
 ) -> Result<Vec<UsedHour>, ApiError> {
     // The report's end was rounded down to a second.
     let (from, to) = (point(report.from), point(report.to).after(Span::from_secs(1)));
+    let usage = &with_sold_seats(api, license, usage, Period { from, to }).await?;
     let divide = |ledger: &Ledger| purchases::divide(ledger, report.cluster.as_str(), license, Period { from, to });
     let mut known = Vec::new();
     for (license, part) in api.cluster().ledger(divide) {
@@ -54,6 +58,27 @@ pub async fn import(
     Ok(known)
 }
 
+/// Gives each hour its seats. Use of seats that were sold is no overage, even if the site ran under an older grant, as
+/// after a restore.
+async fn with_sold_seats(
+    api: &Api,
+    license: LicenseId,
+    usage: &LicenseUsage,
+    period: Period,
+) -> Result<LicenseUsage, ApiError> {
+    let sold = seat_limits(api, license, period, SeatLimit::seats).await?;
+    let with_seats = |used: &UsedHour| {
+        let start = hours::start_of(used);
+        let covered = sold.fewest(start, start.after(Span::from_secs(3_600))).min(used.peak);
+        UsedHour {
+            seats: Some(usage.seats_in(used).max(covered)),
+            ..*used
+        }
+    };
+    let hours = usage.hours.iter().map(with_seats).collect();
+    Ok(LicenseUsage { hours, ..usage.clone() })
+}
+
 fn hours_of(period: Period) -> RangeInclusive<u32> {
     Hour::of(period.from).get()..=Hour::of(At::from_ms(period.to.ms() - 1)).get()
 }
@@ -67,12 +92,8 @@ async fn import_part(
 ) -> Result<(), ApiError> {
     let cluster = api.cluster();
     let commit = async |transaction: Transaction| transaction.commit(cluster, &*api.config().platform.entropy).await;
-    let with_seats = |used: &UsedHour| UsedHour {
-        seats: Some(usage.seats_in(used)),
-        ..*used
-    };
     let used = usage.hours.iter().filter(|it| hours_of(part).contains(&it.hour));
-    let used: Vec<_> = used.map(with_seats).collect();
+    let used: Vec<_> = used.copied().collect();
     let block = |used: &UsedHour| used.hour / hours::BLOCK_HOURS;
     let blocks: Vec<_> = used.chunk_by(|one, next| block(one) == block(next)).collect();
     for used in blocks {

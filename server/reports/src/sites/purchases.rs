@@ -44,6 +44,12 @@ impl SeatLimits {
         Self([(from, first)].into_iter().chain(changes).collect())
     }
 
+    /// The fewest seats between two times.
+    pub(super) fn fewest(&self, from: At, to: At) -> u32 {
+        let later = self.0.range(from..to).map(|(_, limit)| *limit);
+        later.chain(self.at(from)).min().unwrap_or(0)
+    }
+
     fn at(&self, at: At) -> Option<u32> {
         self.0.range(..=at).next_back().map(|(_, limit)| *limit)
     }
@@ -225,6 +231,13 @@ mod tests {
         }
         let in_hours = |(id, it): (LicenseId, Period)| (id.as_bytes()[0], it.from.ms() / HOUR_MS, it.to.ms() / HOUR_MS);
         parts.into_iter().map(in_hours).collect()
+    }
+
+    #[test]
+    fn sold_seats_cover_an_hour_only_if_they_lasted_all_of_it() {
+        let hour = |number: u64| At::from_ms(number * HOUR_MS);
+        let sold = SeatLimits([(hour(0), 3), (At::from_ms(HOUR_MS * 3 / 2), 8)].into());
+        assert_eq!([0, 1, 2].map(|it| sold.fewest(hour(it), hour(it + 1))), [3, 3, 8]);
     }
 
     #[test]
