@@ -224,11 +224,7 @@ async fn closed_periods_are_filtered_and_paged_and_members_see_only_their_own() 
         (format!("limit=1&cursor={}", text(&first["next_cursor"])), pages),
     ] {
         let page = server.get(&format!("/meter-periods?{query}")).await.expect(200);
-        assert_eq!(
-            page,
-            json!({"items": [only], "next_cursor": null, "kept_from": null}),
-            "{query}"
-        );
+        assert_eq!(page, json!({"items": [only], "next_cursor": null}), "{query}");
     }
 
     server
@@ -260,11 +256,6 @@ async fn the_list_waits_for_the_periods_that_have_just_ended() {
         join_all((0..12).map(async |no| world.spend(&format!("meter{no}"), 1).await)).await;
     }
     world.clock.put_forward(DAY);
-    world
-        .server
-        .post("/customers", json!({"name": "Other"}))
-        .await
-        .expect(201);
     let page = world.server.get("/meter-periods?limit=200").await.expect(200);
     assert_eq!(page["items"].as_array().unwrap().len(), 180);
 }

@@ -6,6 +6,7 @@ use axum::Json as Answer;
 use axum::extract::State;
 use ledger::Ledger;
 use ledger::audit::{AuditEvent, Topic};
+use ledger::command::{Command, Proposal};
 use ledger::id::{CustomerId, LicenseId, Seq};
 use ledger::meter::{Balance, ClosedWith};
 use ledger::time::{At, Span};
@@ -23,7 +24,7 @@ use usher_api::http::extract::Query;
 use usher_api::http::gap::{Gap, PeriodIdentity};
 use usher_api::http::id::{self, Id};
 use usher_api::http::meter::MeterName;
-use usher_api::http::page::{Limit, PastPage, read_cursor};
+use usher_api::http::page::{Limit, Page, read_cursor};
 use usher_api::http::problem::ApiError;
 use usher_api::http::text::{Handle, digits};
 use usher_api::http::time::{Timestamp, end};
@@ -102,6 +103,17 @@ impl ClosedPeriod {
     }
 }
 
+/// A page of closed periods.
+#[derive(Serialize, ToSchema)]
+struct ClosedPeriods {
+    #[serde(flatten)]
+    page: Page<ClosedPeriod>,
+    /// The times whose history a restore has lost. A period that lies within one is missing. Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    gaps: Vec<Gap>,
+}
+
 /// Filters for the list of closed periods.
 #[derive(Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
@@ -175,6 +187,14 @@ async fn require_all_records(api: &Api) -> Result<(), ApiError> {
             "This node is still copying the audit log, so its list would lack periods. Try another node, or try again.",
         );
     }
+    // Just after a start, the cluster clock still has the time of the last stop.
+    if api
+        .cluster()
+        .ledger(|ledger| ledger.has_unclosed_period(At::from_ms(api.unix_ms())))
+    {
+        api.cluster().propose(Proposal::by_system(Command::Tick)).await?;
+        api.cluster().barrier().await?;
+    }
     let (now, end) = (api.cluster().ledger(Ledger::at), Instant::now() + CLOSED_WITHIN);
     while api.cluster().ledger(|ledger| ledger.has_unclosed_period(now)) {
         if Instant::now() >= end {
@@ -189,22 +209,18 @@ async fn require_all_records(api: &Api) -> Result<(), ApiError> {
 /// use. With a selective filter, a page can be short and still have a `next_cursor`.
 #[utoipa::path(
     get, path = "/meter-periods", tag = "meters", params(PeriodQuery),
-    responses((status = 200, description = "A page of closed periods.", body = PastPage<ClosedPeriod>)),
+    responses((status = 200, description = "A page of closed periods.", body = ClosedPeriods)),
 )]
 async fn list_meter_periods(
     State(api): State<Api>,
     caller: Caller,
     Query(query): Query<PeriodQuery>,
-) -> Result<Answer<PastPage<ClosedPeriod>>, ApiError> {
+) -> Result<Answer<ClosedPeriods>, ApiError> {
     let mut before = read_cursor(query.cursor.as_deref(), digits)?.unwrap_or(i64::MAX.unsigned_abs());
-    let mut page = PastPage {
-        items: Vec::new(),
-        next_cursor: None,
-        kept_from: None,
-        gaps: api.cluster().ledger(|ledger| Gap::within(ledger, query.from, query.to)),
-    };
+    let mut page = Page::whole(Vec::new());
+    let mut gaps = api.cluster().ledger(|ledger| Gap::within(ledger, query.from, query.to));
     let Some(Selection { customer, topics }) = api.cluster().ledger(|ledger| query.select(ledger, &caller)) else {
-        return Ok(Answer(page));
+        return Ok(Answer(ClosedPeriods { page, gaps }));
     };
     require_all_records(&api).await?;
     let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
@@ -214,7 +230,7 @@ async fn list_meter_periods(
         to: At::MAX,
     };
     if let (known, false) = whole(file, asked).await? {
-        page.gaps.insert(0, Gap::new(asked.from, known.from));
+        gaps.insert(0, Gap::new(asked.from, known.from));
     }
     // A period is recorded at its end or later.
     let start = match query.from {
@@ -250,9 +266,9 @@ async fn list_meter_periods(
             before = record.index;
         }
         if part.len() < RECORDS_AT_ONCE {
-            return Ok(Answer(page));
+            return Ok(Answer(ClosedPeriods { page, gaps }));
         }
     }
     page.next_cursor = Some(before.to_string());
-    Ok(Answer(page))
+    Ok(Answer(ClosedPeriods { page, gaps }))
 }

@@ -108,7 +108,8 @@ impl Recover {
         Ok(output.answer(&answer, |_| {
             format!(
                 "Epoch {} has begun. Start this node:\n\n  {}\n\nThen add the other nodes with `usher cluster join-token` \
-                 and `usher join`.\nWith [bootstrap] settings, they join automatically once their data directories are empty.\n",
+                 and `usher join`.\nWith [bootstrap] settings, they join automatically once their data directories are empty.\n\
+                 Then follow \"After a restore\" in the manual's page on backups.\n",
                 plan.epoch,
                 self.settings.server_command()
             )

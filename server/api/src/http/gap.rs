@@ -1,6 +1,7 @@
 //! The time between a backup and its restore, as reports show it.
 
 use ledger::Ledger;
+use ledger::cluster::UNSETTLED_FOR;
 use ledger::id::{LicenseId, Seq};
 use ledger::meter::{Balance, Period};
 use ledger::time::At;
@@ -41,7 +42,8 @@ pub struct PeriodIdentity {
     pub id: String,
     /// `false` if a restore has lost a part of the period, so that it may lack use.
     complete: bool,
-    /// `true` if the period ended before a restore, and was closed after it. The lost cluster may have closed it too.
+    /// `true` if the period began before a restore, and was closed after it with an end before its second day. The lost
+    /// cluster may have closed it too.
     may_be_invoiced: bool,
 }
 
@@ -65,7 +67,9 @@ impl PeriodIdentity {
         Self {
             id: format!("{license}/{}/{kind}/{from}{pass}", balance.meter),
             complete: Gap::within(ledger, Some(from), until).is_empty(),
-            may_be_invoiced: earlier.any(|it| until <= Some(Timestamp(it.began_at))),
+            // A payment or a change that is repeated on the first day closes its period again, with a later end.
+            may_be_invoiced: earlier
+                .any(|it| balance.from < it.began_at && balance.until <= Some(it.began_at.after(UNSETTLED_FOR))),
         }
     }
 }

@@ -18,7 +18,7 @@ const STEPS: [(Applies, &str); 9] = [
     ),
     (
         has_meters,
-        "Meters: add the lost top-ups again within a day. Compare each period that `usher license meter-periods` marks as incomplete with your invoices.",
+        "Meters: add the lost top-ups again within a day. Invoice each period id of `usher license meter-periods` once, whichever customer it names.",
     ),
     (
         |it| has(it, "batches"),
@@ -42,7 +42,7 @@ const STEPS: [(Applies, &str); 9] = [
     ),
     (
         |it| it.site().is_some(),
-        "Your grant: install a newer one again, run `usher grant renew`, and tell the vendor of the restore. Their cluster refuses the request until they allow it.",
+        "Your grant: run `usher grant renew`, and tell the vendor of the restore, because they must allow the request. Until then, the site has the grant of its backup.",
     ),
 ];
 
