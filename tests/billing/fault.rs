@@ -70,7 +70,7 @@ impl Fault {
                     .and_then(|id| ledger.license(id));
                 if let Some(license) = license.filter(|it| ledger.suspended_for(it).contains(&Cause::Staff)) {
                     let lift = vec![Statement::Reinstate { all: true }];
-                    transaction.license(StateLicense::new(license.id, None, lift).into());
+                    transaction.license(StateLicense::new(license.id, Some(license.version), lift).into());
                 }
                 Step::Commit(transaction)
             }

@@ -295,7 +295,7 @@ fn nodes_and_backups_report_missing_audit_history_until_it_has_been_copied() {
     wait_for("three voters, of which two are incomplete", || {
         let status = three.nodes[0].ask("status", &three.token).out;
         let is_named = |node| status.contains(&format!("The history of node {node} is incomplete"));
-        (status.contains("one node may fail") && is_named(&second) && is_named(&third)).then_some(())
+        (status.contains("all nodes work") && is_named(&second) && is_named(&third)).then_some(())
     });
     wait_for("the refusal to stop the first", || {
         let ended = three.ask(0, "cluster can-stop 1").expect_code(2);

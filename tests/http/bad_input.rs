@@ -378,7 +378,7 @@ fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
         "CustomerContact" => json!({"if_version": 1, "name": "New", "email": "a@b.example"}),
         "NewBatch" => json!({
             "name": "spring", "plan": "pro", "customer": "crm-1", "count": 1, "seats": 1, "term_seconds": 60,
-            "updates_days": 1, "counted_from": "start", "redeemable": true,
+            "updates_days": 1, "counted_from": "start", "redeemable": true, "keys_from": "name",
         }),
         "BatchPosition" => json!({"from": 0}),
         "NewRedemption" => json!({"license_key": sold.key, "email": "a@b.example"}),

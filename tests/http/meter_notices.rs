@@ -273,7 +273,9 @@ async fn the_next_customer_does_not_see_who_used_a_license_before() {
         .await
         .expect(201);
     world.change("move", json!({"customer": "crm-2"})).await;
-    let admin = server.person("bo@example.com", "Bo", "admin", Some("crm-2")).await;
+    let admin = server
+        .person("bo@example.com", "Bo", "member-admin", Some("crm-2"))
+        .await;
     for path in [
         "/refusals".to_owned(),
         format!("/licenses/{}/analytics/chargeback", sold.license),

@@ -154,7 +154,7 @@ async fn nothing_is_encrypted_for_the_example_key() {
 }
 
 #[tokio::test]
-async fn the_last_backup_before_a_restore_or_a_gap_in_the_audit_log_is_kept() {
+async fn the_last_backup_before_a_gap_in_the_audit_log_is_kept() {
     let mut folder = Folder::new();
     let retention = Retention {
         last: 1.try_into().unwrap(),
@@ -163,11 +163,11 @@ async fn the_last_backup_before_a_restore_or_a_gap_in_the_audit_log_is_kept() {
     for (second, epoch, audit_missing, kept) in [
         (1, 0, 0, vec![1]),
         (2, 0, 0, vec![2]),
-        (3, 1, 0, vec![3, 2]),
-        (4, 1, 2, vec![4, 3, 2]),
-        (5, 1, 2, vec![5, 3, 2]),
-        (6, 1, 0, vec![6, 3, 2]),
-        (7, 1, 0, vec![7, 2]),
+        (3, 1, 0, vec![3]),
+        (4, 1, 2, vec![4, 3]),
+        (5, 1, 2, vec![5, 3]),
+        (6, 1, 0, vec![6, 3]),
+        (7, 1, 0, vec![7]),
     ] {
         let new = folder.add(second, (epoch, 2), audit_missing).await;
         retention.apply(&folder.store, new, &[]).await.unwrap();

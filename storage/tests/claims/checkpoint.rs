@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use ledger::Ledger;
 use ledger::audit::{AuditLeaf, AuditRecord, Topic};
-use ledger::catalogue::{ExtraSeats, OldKey, PlanSetting, PutPlan, ReplaceKey, UpdatePlan};
+use ledger::catalogue::{CreateCustomer, ExtraSeats, OldKey, PlanSetting, PutPlan, ReplaceKey, UpdatePlan};
 use ledger::command::{Command, Request};
 use ledger::digest::Digest;
 use ledger::document::{Collection, DocumentKey, DocumentWrite, WriteDocuments};
-use ledger::id::{DocumentId, HoldId, PlanId, RequestId, SecretHash};
+use ledger::id::{CustomerId, DocumentId, HoldId, PlanId, RequestId, SecretHash};
 use ledger::meter::{ChangeMeter, Meter, MeterChange, OpenHold, Period, Spender};
 use ledger::row::Table;
 use ledger::sale::{StateLicense, Statement};
@@ -168,6 +168,25 @@ fn the_random_commands_fill_every_table() {
     ]);
     business.acquire_as_system_user();
     use_meter(&mut business, 210);
+    let customer = CustomerId::from_bytes([0xcc; 16]);
+    let create = CreateCustomer {
+        id: customer,
+        name: "Next".into(),
+        email: None,
+        reference: None,
+    };
+    let if_version = business.ledger.license(license).unwrap().version;
+    business.apply(vec![
+        (None, Command::CreateCustomer(create)),
+        (
+            None,
+            Command::MoveLicense {
+                license,
+                if_version,
+                customer,
+            },
+        ),
+    ]);
     // A new period needs a row of statements, and staff can undo it.
     let state = StateLicense::new(license, None, vec![Statement::NewPeriod]);
     business.apply(vec![(None, state.into())]);
