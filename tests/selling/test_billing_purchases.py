@@ -26,8 +26,10 @@ def test_stripe_is_the_seller_when_managed_payments_is_on(vendor: Vendor, stripe
     vendor.usher.must("PATCH", "/billing/settings", rules)
     for product in stripe.store.all("product"):
         product["tax_code"] = "txcd_10202003"
-    assert vendor.buy().outcome() == ("active", "granted")
+    sale = vendor.buy()
+    assert sale.outcome() == ("active", "granted")
     assert stripe.store.all("checkout.session")[0]["managed_payments"] == {"enabled": True}
+    assert sale.change(seats=5)["applied"]
 
 
 def test_stripe_error_is_shown_to_the_vendor_but_not_to_the_buyer(usher: OneNode, stripe: Stripe) -> None:

@@ -110,6 +110,7 @@ def complete_checkout(store: Store, session: Json, paid: bool = True, by_debit: 
     # The payment method is stored on the subscription, and does not become the customer's default.
     method = payment_methods.add(store, session["customer"], "debit" if by_debit else "good" if paid else "declined")
     subscription = subscriptions.create(store, Form(order, default_payment_method=method["id"]))
+    subscription["managed_payments"] = session["managed_payments"]
     is_free = subscription["trial_end"] or not subscription["latest_invoice"]
     payment = "no_payment_required" if is_free else "paid" if paid and not by_debit else "unpaid"
     session |= {"status": "complete", "payment_status": payment, "subscription": subscription["id"], "url": None}

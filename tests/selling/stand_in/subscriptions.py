@@ -41,6 +41,7 @@ def create(store: Store, form: Form) -> Json:
         days_until_due=form.number("days_until_due") if by_invoice else None,
         default_payment_method=card,
         discounts=[],
+        managed_payments=None,
         metadata=form.below("metadata"),
         status="trialing" if trial_end else "active" if by_invoice or by_debit or is_migrated else "incomplete",
         trial_end=trial_end,
@@ -91,6 +92,10 @@ def release_schedule(store: Store, schedule: Json, _: Form) -> Json:
 
 def update(store: Store, subscription: Json, form: Form) -> Json:
     _require_running(subscription)
+    is_managed = (subscription["managed_payments"] or {}).get("enabled")
+    for name in ("payment_behavior", "default_payment_method"):
+        if is_managed and name in form:
+            raise Refused(f"{name} cannot be updated for a subscription with Managed Payments.", param=name)
     if form.below("items"):
         _change_item(store, subscription, form)
     subscription |= {name: form[name] for name in ("collection_method", "default_payment_method") if name in form}

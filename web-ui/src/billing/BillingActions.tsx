@@ -55,6 +55,7 @@ export function BillingActions({
       {firstPayment && (
         <Text size="sm">Seats and plan can be changed after the first payment, on {dateText(firstPayment)}.</Text>
       )}
+      {state === 'canceling' && <Text size="sm">To change seats or plan, keep the subscription first.</Text>}
       {isBuyer && sold.waits_for_first_use && (
         <Text size="sm">
           You can renew or upgrade here after you have entered your key in {license.product.name}. Your license starts

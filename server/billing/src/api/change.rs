@@ -62,6 +62,12 @@ impl Target {
                 time_zone::day(due, &time_zone::of(ledger))
             )));
         }
+        // The cancellation's date would stay, so the buyer could pay for time after it.
+        if record.standing.state == SubscriptionState::Canceling {
+            return Err(conflict(
+                "This subscription is cancelled. To change it, choose to keep it first.",
+            ));
+        }
         let present = record
             .plan
             .zip(record.price.clone())
@@ -356,8 +362,8 @@ pub(crate) async fn change_subscription(
     let charged_from = target.charged_from(&call.stripe, record, proration_date).await?;
     let form = target.form(record, charged_from, str::to_owned);
     // Stripe can delay a change until it is paid only if the payment's result is known at once. That is not the case
-    // for invoices and bank debits.
-    let waits = !record.by_invoice && !call.stripe.pays_by_debit(&record.id).await?;
+    // for invoices and bank debits. With Managed Payments, Stripe refuses to delay it.
+    let waits = !record.by_invoice && call.stripe.can_delay_change(&record.id).await?;
     let form = form.maybe("payment_behavior", waits.then_some("pending_if_incomplete"));
     let updated = if target.is_applied(record) {
         // A repetition charges nothing, and its parameters can differ from those that Stripe has stored for the key.

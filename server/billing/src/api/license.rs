@@ -151,9 +151,9 @@ fn visible_record(ledger: &Ledger, caller: &Caller, license: LicenseId) -> Optio
 }
 
 pub(super) fn can_change(ledger: &Ledger, record: &Record) -> bool {
-    use SubscriptionState::{Active, Canceling, InvoiceOpen, Trial};
+    use SubscriptionState::{Active, InvoiceOpen, Trial};
     let license = record.license.and_then(|id| ledger.license(id));
-    matches!(record.standing.state, Active | Canceling | InvoiceOpen | Trial)
+    matches!(record.standing.state, Active | InvoiceOpen | Trial)
         && record.first_payment_at.is_none()
         && license.is_some_and(|license| license.status == LicenseStatus::Active)
 }
@@ -413,8 +413,11 @@ pub(crate) async fn pay_open_invoices(
             Err(error) => return Err(error.into()),
         }
     }
-    if let Some(card) = card.filter(|_| has_paid || payment_url.is_some()) {
-        call.update(Form::of("default_payment_method", card)).await?;
+    // Stripe refuses the card if the subscription has ended, and with Managed Payments. The payment stands anyway.
+    if let Some(card) = card.filter(|_| has_paid || payment_url.is_some())
+        && let Err(error) = call.update(Form::of("default_payment_method", card)).await
+    {
+        tracing::info!(code = ?error.code(), "could not give a subscription the card that has paid");
     }
     Ok(Resource::plain(LicenseBilling {
         payment_url,

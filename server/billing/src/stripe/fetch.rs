@@ -297,21 +297,24 @@ impl Stripe {
         Ok((!is_older).then_some(default))
     }
 
-    /// Whether a subscription is paid by bank debit, whose result takes days.
-    pub(crate) async fn pays_by_debit(&self, subscription: &str) -> Result<bool, StripeError> {
+    /// `false` with Managed Payments, and for a subscription that is paid by bank debit, whose result takes days.
+    pub(crate) async fn can_delay_change(&self, subscription: &str) -> Result<bool, StripeError> {
         let is_debit = |kind: &str| kind.ends_with("_debit") || kind.ends_with("_bank_account");
         let (subscription, default) = self.payment_methods(subscription).await?;
+        if subscription.managed_payments["enabled"] == true {
+            return Ok(false);
+        }
         if let Some(id) = subscription.default_payment_method.or(default)
             && let Some(method) = self.payment_method(&id).await?
         {
-            return Ok(is_debit(&method.kind));
+            return Ok(!is_debit(&method.kind));
         }
         let filter = Form::of("customer", subscription.customer);
         let (charges, _) = self.page_of(1, "charges", filter, None).await?;
         let last = charges
             .first()
             .and_then(|charge| charge["payment_method_details"]["type"].as_str());
-        Ok(last.is_some_and(is_debit))
+        Ok(!last.is_some_and(is_debit))
     }
 
     /// The payments of those `invoices` that have a refund or a dispute. The invoices themselves remain `paid`.

@@ -117,6 +117,8 @@ pub struct Subscription {
     pub schedule: Option<String>,
     /// Overrides the customer's default payment method.
     pub default_payment_method: Option<String>,
+    #[serde(default)]
+    pub managed_payments: Value,
     pub items: List<Item>,
 }
 
