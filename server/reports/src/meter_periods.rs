@@ -105,6 +105,7 @@ impl ClosedPeriod {
 
 /// A page of closed periods.
 #[derive(Serialize, ToSchema)]
+#[schema(as = HistoryPageClosedPeriod)]
 struct ClosedPeriods {
     #[serde(flatten)]
     page: Page<ClosedPeriod>,

@@ -3,7 +3,7 @@ import { api, body, type Schemas } from '../api/client';
 import { type Columns, sheetTime } from '../format/csv';
 import { ExportButton } from './ExportButton';
 
-const COLUMNS: Columns<Schemas['ClosedPeriod']> = [
+const COLUMNS: Columns<Schemas['Page_ClosedPeriod']['items'][number]> = [
   ['Reference', (row) => row.customer_reference],
   ['Customer', (row) => row.customer_name],
   ['License', (row) => row.license],
