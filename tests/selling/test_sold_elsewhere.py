@@ -111,6 +111,34 @@ def test_unused_key_is_not_listed_as_ending(usher: OneNode, relay: Relay) -> Non
     assert [license["id"] for license in listed] == [used["license_id"]]
 
 
+def test_keys_of_a_bundle_are_redeemed_in_any_order_with_links_that_were_all_sent_first(
+    usher: OneNode, relay: Relay
+) -> None:
+    keys, visitor = batch(usher, relay, count=4), usher.anonymous()
+    secrets = [link_to_redeem(usher, relay, key, "ann@example.com") for key in keys]
+    first, second = (visitor.must("POST", "/redeem/finish", {"secret": each})["customer_id"] for each in secrets[:2])
+    visitor.must("POST", "/sign-in/link/claim", {"secret": secrets[1], "purchases": [first], "account": second})
+    ann = sign_in(usher, secrets[1], name="Ann Lee")
+    for secret in secrets[2:]:
+        redeemed = visitor.must("POST", "/redeem/finish", {"secret": secret})
+        assert redeemed["signs_in"]
+        claim = {"secret": secret, "purchases": [redeemed["customer_id"]], "account": second}
+        visitor.must("POST", "/sign-in/link/claim", claim)
+    assert licenses(sign_in(usher, secrets[3])) == {key["license_id"] for key in keys}
+    assert ann.must("GET", "/me")["name"] == "Ann Lee"
+
+
+def test_check_of_a_link_warns_a_team_member_and_staff_and_redeems_nothing(usher: OneNode, relay: Relay) -> None:
+    usher.person("bob@example.com", "member", "EXAMPLE-1")
+    usher.person("staff@example.com", "support")
+    key, team = batch(usher, relay)[0], usher.must("GET", "/customers/EXAMPLE-1")["name"]
+    for name, expected in (("bob", (True, team)), ("staff", (False, None)), ("ann", (True, None))):
+        secret = link_to_redeem(usher, relay, key, f"{name}@example.com")
+        checked = usher.anonymous().must("POST", "/redeem/finish", {"secret": secret, "check": True})
+        assert (checked["signs_in"], checked["leaves_team"]) == expected
+    assert usher.must("GET", "/batches/spring")["counts"]["redeemed"] == 0
+
+
 def test_expired_key_is_redeemed_only_if_it_was_used(usher: OneNode, relay: Relay) -> None:
     used, unused, _ = batch(usher, relay)
     assert acquire(usher, used["license_key"]) == "granted"

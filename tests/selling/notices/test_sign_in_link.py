@@ -80,7 +80,7 @@ def test_a_second_factor_is_still_asked_and_guesses_are_limited(usher: OneNode, 
 
 
 @pytest.mark.usefixtures("ann")
-def test_sign_in_link_request_answers_everyone_alike_but_mails_only_confirmed_members(
+def test_sign_in_link_request_answers_everyone_alike_but_signs_in_only_confirmed_members(
     usher: OneNode, relay: Relay
 ) -> None:
     confirmed(usher, relay, "staff@acme.example", "support")
@@ -89,10 +89,12 @@ def test_sign_in_link_request_answers_everyone_alike_but_mails_only_confirmed_me
     admin = usher.person("unconfirmed@acme.example", customer="EXAMPLE-1")
     for name in ("staff", "disabled", "unconfirmed", "unknown", "ann"):
         assert ask(usher, f"{name}@acme.example") == Answer(202, {})
-    assert 429 in [ask(usher).status for _ in range(25)]
+    # The limit is per hour, and a new hour may begin during the test.
+    for email in (ANN, "unknown@acme.example"):
+        assert any("for this address" in str(ask(usher, email).body) for _ in range(6))
+    assert "/reset-password#" in relay.text("unconfirmed@acme.example")
     relay.text(ANN, 1)
     recipients = [mail["to"] for mail in usher.must("GET", "/mails?kind=sign_in")["items"]]
-    # The limit is per hour, and a new hour may have begun during the test.
     assert set(recipients) == {ANN} and len(recipients) <= 6
     assert admin.must("GET", "/mails")["items"] == []
 

@@ -140,7 +140,9 @@ def test_sign_up_does_not_replace_a_disabled_buyer_or_a_person_that_the_vendor_i
 @pytest.mark.usefixtures("free")
 def test_sign_up_requests_are_rate_limited_per_email_and_per_ip_address(usher: OneNode) -> None:
     visitor = Client(usher.urls)
-    statuses = [visitor.call("POST", "/sign-up", {"email": f"ann+{tag}@acme.example"}).status for tag in range(30)]
-    assert (set(statuses[:20]), 429 in statuses) == ({202}, True)
+    statuses = [visitor.call("POST", "/sign-up", {"email": f"ann+{tag}@acme.example"}).status for tag in range(7)]
+    assert (set(statuses[:3]), 429 in statuses) == ({202}, True)
     # The limit is per hour, and a new hour may have begun during the test.
     assert 3 <= len(usher.must("GET", "/mails")["items"]) <= 6
+    statuses = [visitor.call("POST", "/sign-up", {"email": f"{nth}@acme.example"}).status for nth in range(25)]
+    assert (set(statuses[:14]), 429 in statuses) == ({202}, True)

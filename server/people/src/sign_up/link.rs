@@ -14,14 +14,12 @@ use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::Kind;
 use usher_notices::mail::message::Message;
 
-use super::confirmed::{Confirmed, mailbox};
+use super::confirmed::Confirmed;
 use super::registered::is_replaceable;
+use crate::accounts::mail_limit::{counted_as, links_per_hour};
 
 /// The lifetime of a link.
 pub(super) const LIFE: Span = Span::from_secs(86_400);
-
-/// The maximum number of mails of one kind to one address in an hour.
-const MAILS_PER_HOUR_MAX: u64 = 3;
 
 /// A link. The document's id is a keyed hash of its secret.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -105,19 +103,9 @@ impl Request<'_> {
     }
 
     pub(super) fn send(&self, ledger: &Ledger, mut message: Message, link: &impl Document) -> Transaction {
-        let (kind, first) = (
-            message.kind,
-            u64::from(Hour::of(ledger.at()).get()) * MAILS_PER_HOUR_MAX,
-        );
-        // All variants of an address, such as `ann+1@…`, share one limit. The plain address has a separate limit, so
-        // that variants cannot use it up.
-        let mailbox = mailbox(self.email);
-        let object = if mailbox == self.email {
-            mailbox
-        } else {
-            format!("variants of {mailbox}")
-        };
-        let mut ids = (first..first + MAILS_PER_HOUR_MAX).map(|attempt| Message::id(kind, &object, attempt));
+        let (kind, object) = (message.kind, counted_as(self.email));
+        let first = u64::from(Hour::of(ledger.at()).get()) * links_per_hour(kind);
+        let mut ids = (first..first + links_per_hour(kind)).map(|attempt| Message::id(kind, &object, attempt));
         let mut transaction = Transaction::default();
         if let Some(id) = ids.find(|id| !documents::exists::<Message>(ledger, *id)) {
             if kind.has_secret_link() {

@@ -27,6 +27,7 @@ pub(super) fn next(
     lookup: &LookupKey,
     link: &SignInLink,
     customer: CustomerId,
+    name: Option<&Arc<str>>,
     invitation: SecretHash,
 ) -> Result<Option<Command>, Rejection> {
     let email = Arc::clone(&link.email);
@@ -47,7 +48,7 @@ pub(super) fn next(
         None => Command::CreatePerson(CreatePerson {
             id: link.person,
             email,
-            name: Arc::clone(&ledger.customer(customer).ok_or(Rejection::InvitationInvalid)?.name),
+            name: Arc::clone(name.unwrap_or(&ledger.customer(customer).ok_or(Rejection::InvitationInvalid)?.name)),
             role: Role::MemberAdmin(customer),
             invitation: NewInvitation {
                 secret: invitation,

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::problem::ApiError;
-use usher_licenses::catalogue::customers::has_address;
+use usher_licenses::catalogue::customers::{has_address, with_address};
 use usher_node::documents::{self, Document, Stored, Transaction};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::Kind;
@@ -21,6 +21,7 @@ use usher_notices::mail::message::Message;
 use super::confirmed::{Confirmed, confirmed_email};
 use super::link::{Request, derive, id_of, is_unfinished};
 use super::registered::is_guest;
+use super::reset;
 use super::unopened::is_unopened;
 use crate::accounts::secret_text::InvitationText;
 use crate::identity::resets::is_newer_than;
@@ -78,6 +79,10 @@ impl SignInLink {
                 (link.person, link.version) = (own.id, own.version);
                 own.role.customer()
             }
+            // An invitation confirms no address. A new password lets the person in without confirming it either.
+            Some(invited) if link.customers.is_empty() && can_lose_address(ledger, invited) => {
+                return reset::send(ledger, request);
+            }
             other if link.customers.is_empty() || other.is_some_and(|other| !can_lose_address(ledger, other)) => {
                 return Transaction::default();
             }
@@ -122,8 +127,7 @@ impl SignInLink {
 
     /// A link that creates its person.
     fn new(ledger: &Ledger, request: &Request<'_>, mut customers: Vec<CustomerId>) -> Self {
-        // A guest's purchase is offered only once it is paid and has a license.
-        customers.retain(|id| !is_guest(ledger, *id) || ledger.license_ids_of(*id).next().is_some());
+        customers.retain(|id| is_offered(ledger, *id));
         // Anyone can pay with any address, so customers that the vendor created come before guests.
         customers.sort_by_cached_key(|id| (is_guest(ledger, *id), ledger.customer(*id).map(|row| row.created_at)));
         customers.truncate(CUSTOMERS_MAX);
@@ -150,6 +154,27 @@ impl SignInLink {
         documents::get::<Self>(ledger, id_of(lookup, secret)).filter(|link| !link.value.has_expired(ledger.at()))
     }
 
+    /// `None` if the link's person has changed, or the address cannot sign in as a customer.
+    pub(super) fn access(&self, ledger: &Ledger) -> Option<Access> {
+        match ledger.person_by_email(&self.email) {
+            Some(own) if is_owner(ledger, own) => {
+                let is_same = match self.version {
+                    // This link or another one has created the person, whose first steps raise the version to 2.
+                    0 => own.version <= 2,
+                    sent => (own.id, own.version) == (self.person, sent) && !is_newer_than(ledger, own, self.sent_at),
+                };
+                let access = if signs_in(ledger, own) {
+                    Access::SignsIn
+                } else {
+                    Access::ClaimsOnly
+                };
+                is_same.then(|| access(own.clone()))
+            }
+            other => (self.version == 0 && other.is_none_or(|it| it.id != self.person && can_lose_address(ledger, it)))
+                .then(|| Access::Opens(other.cloned())),
+        }
+    }
+
     /// Whether the link has expired. A link from the future counts as expired; it can be left over after the cluster's
     /// clock was set back.
     pub(super) fn has_expired(&self, now: At) -> bool {
@@ -161,10 +186,18 @@ impl SignInLink {
 pub(super) enum Access {
     SignsIn(Person),
     /// The link can only claim purchases. The person must sign in another way.
-    ClaimsOnly,
+    ClaimsOnly(Person),
     /// The link opens an unopened customer. If a person has the address without having confirmed it, that person loses
     /// it.
     Opens(Option<Person>),
+}
+
+impl Access {
+    /// The name of the team that loses the address.
+    pub(super) fn left_team(&self, ledger: &Ledger) -> Option<String> {
+        let Self::Opens(Some(other)) = self else { return None };
+        Some(ledger.customer(other.role.customer()?)?.name.to_string())
+    }
 }
 
 /// A valid link, which proves that its holder can read the address's mail.
@@ -179,8 +212,15 @@ pub struct Proof {
 
 impl Proof {
     pub async fn find(api: &Api, source: Source, secret: &InvitationText) -> Result<Self, ApiError> {
-        let found = source.find_standing(api, |ledger| Self::of(ledger, api.lookup(), &secret.0));
-        Ok(found.await?.ok_or(Rejection::InvitationInvalid)?)
+        let found = source.find_standing(api, |ledger| SignInLink::find(ledger, api.lookup(), &secret.0));
+        let link = found.await?.ok_or(Rejection::InvitationInvalid)?;
+        // A buyer of several keys may have redeemed others since this link was sent.
+        let present = match link.value.redeems {
+            Some(_) => with_address(api, &link.value.email, is_unopened).await?,
+            None => Vec::new(),
+        };
+        let proof = api.cluster().ledger(|ledger| Self::of(ledger, link, present));
+        Ok(proof.ok_or(Rejection::InvitationInvalid)?)
     }
 
     /// If the link opens a customer, makes it open the purchase `chosen` instead.
@@ -193,35 +233,17 @@ impl Proof {
         self
     }
 
-    /// `None` if the link has expired, or its person has changed.
-    pub(super) fn of(ledger: &Ledger, lookup: &LookupKey, secret: &str) -> Option<Self> {
-        let stored = SignInLink::find(ledger, lookup, secret)?;
+    fn of(ledger: &Ledger, stored: Stored<SignInLink>, mut present: Vec<CustomerId>) -> Option<Self> {
         let link = &stored.value;
+        present.retain(|id| is_offered(ledger, *id) && !link.customers.contains(id));
         let is_theirs = |id: &CustomerId| ledger.customer(*id).is_some_and(|row| has_address(row, &link.email));
-        let mut purchases = link
-            .customers
-            .iter()
-            .copied()
-            .filter(|id| is_theirs(id) && is_unopened(ledger, *id));
-        let (access, account) = match ledger.person_by_email(&link.email) {
-            Some(own) if own.id == link.person => {
-                // If this link created the person, its own steps have raised their version to at most 2.
-                let is_same = match link.version {
-                    0 => own.version <= 2,
-                    version => own.version == version && !is_newer_than(ledger, own, link.sent_at),
-                };
-                let team = own.role.customer().filter(|_| is_same && is_owner(ledger, own))?;
-                let access = if signs_in(ledger, own) {
-                    Access::SignsIn(own.clone())
-                } else {
-                    Access::ClaimsOnly
-                };
-                (access, team)
-            }
-            other if link.version == 0 && other.is_none_or(|other| can_lose_address(ledger, other)) => {
-                (Access::Opens(other.cloned()), purchases.next()?)
-            }
-            _ => return None,
+        let mut purchases = (link.customers.iter().copied().chain(present))
+            .filter(|id| is_theirs(id) && is_unopened(ledger, *id))
+            .take(CUSTOMERS_MAX);
+        let access = link.access(ledger)?;
+        let account = match &access {
+            Access::SignsIn(own) | Access::ClaimsOnly(own) => own.role.customer()?,
+            Access::Opens(_) => purchases.next()?,
         };
         let purchases = purchases.collect();
         Some(Self {
@@ -231,6 +253,11 @@ impl Proof {
             purchases,
         })
     }
+}
+
+/// A guest's purchase is offered only once it is paid and has a license.
+fn is_offered(ledger: &Ledger, customer: CustomerId) -> bool {
+    !is_guest(ledger, customer) || ledger.license_ids_of(customer).next().is_some()
 }
 
 /// Whether a member of a team has proven the address, and may use their account.

@@ -24,14 +24,15 @@ use usher_licenses::catalogue::customers::name_from_address;
 use usher_licenses::licenses::unused::is_unused;
 use usher_node::documents::{CommitError, Transaction};
 use usher_node::keyed_hash::LookupKey;
-use usher_notices::mail::can_send;
+use usher_notices::mail::{Kind, can_send};
 use utoipa::ToSchema;
 
-use super::finish::{MailedLink, run_steps};
+use super::finish::run_steps;
 use super::request::{LinkRequested, mail_later};
 use crate::accounts::logins::Visitor;
+use crate::accounts::secret_text::InvitationText;
 use crate::sign_up::registered::{is_guest, mark_guest};
-use crate::sign_up::sign_in_link::{Proof, Redeems, SignInLink};
+use crate::sign_up::sign_in_link::{Redeems, SignInLink};
 use crate::sign_up::unopened::present_customer;
 use crate::state::PeopleApi;
 
@@ -43,13 +44,29 @@ pub(super) struct NewRedemption {
     email: Email,
 }
 
+/// A link that redeems a key.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct RedemptionLink {
+    /// The part of the link after the `#`.
+    secret: InvitationText,
+    /// Whether to report the result without redeeming the key.
+    #[serde(default)]
+    check: bool,
+}
+
 /// A license that was redeemed.
 #[derive(Serialize, ToSchema)]
 pub(super) struct Redemption {
     /// The new customer that has the license.
     customer_id: id::CustomerId,
-    /// Whether the same link works for `/sign-in/link/preview`. It does not for the vendor's staff and disabled people.
+    /// Whether the same link works for `/sign-in/link/preview`. It does not for the vendor's staff, for disabled
+    /// people, and if the person has changed since the link was sent.
     signs_in: bool,
+    /// The address that has the license.
+    email: String,
+    /// The name of a team that has added this address without confirmation. To open the license, the buyer leaves it.
+    leaves_team: Option<String>,
 }
 
 /// A replaced key may still get seats, but not the license. A key that has expired after its use can be redeemed,
@@ -87,7 +104,7 @@ pub(super) async fn start_redemption(
     let license = visitor.source().find_standing(&api, find).await?;
     let problem = "this key cannot be redeemed; it is mistyped, withdrawn or expired, or belongs to an account already";
     let license = license.ok_or_else(|| ApiError::field("license_key", problem))?;
-    api.limit_links(visitor.source().0)?;
+    api.limit_links(visitor.source().0, Kind::Redeem, &email)?;
     Ok(mail_later(
         &api,
         "redeem",
@@ -99,26 +116,34 @@ pub(super) async fn start_redemption(
 
 /// Redeem a key with the mailed link. Only one link can get a license. Repeating the call changes nothing.
 #[utoipa::path(
-    post, path = "/redeem/finish", tag = "people", request_body = MailedLink,
+    post, path = "/redeem/finish", tag = "people", request_body = RedemptionLink,
     responses((status = 200, description = "The license has moved.", body = Redemption)),
     extensions(("x-errors" = json!(["INVITATION_INVALID", "CONFLICT", "ALREADY_EXISTS", "FORBIDDEN", "REQUEST_TOO_LATE", "RATE_LIMITED"]))),
 )]
 pub(super) async fn finish_redemption(
     State(api): State<PeopleApi>,
     visitor: Visitor,
-    request: Json<MailedLink>,
+    request: Json<RedemptionLink>,
 ) -> Result<Answer<Redemption>, ApiError> {
     let (secret, lookup) = (&request.value.secret.0, api.lookup());
-    let find = |ledger: &Ledger| SignInLink::find(ledger, lookup, secret)?.value.redeems;
+    let find = |ledger: &Ledger| {
+        let link = SignInLink::find(ledger, lookup, secret)?.value;
+        Some((link.redeems?, link))
+    };
     let found = visitor.source().find_standing(&api, find).await?;
-    let redeems = found.ok_or(Rejection::InvitationInvalid)?;
-    run_steps(&api, Actor::System, |ledger| next(ledger, lookup, secret)).await?;
-    Ok(Answer(Redemption {
-        customer_id: Id(redeems.customer),
-        signs_in: api
-            .cluster()
-            .ledger(|ledger| Proof::of(ledger, lookup, secret).is_some()),
-    }))
+    let (redeems, link) = found.ok_or(Rejection::InvitationInvalid)?;
+    if !request.value.check {
+        run_steps(&api, Actor::System, |ledger| next(ledger, lookup, secret)).await?;
+    }
+    Ok(Answer(api.cluster().ledger(|ledger| {
+        let access = link.access(ledger);
+        Redemption {
+            customer_id: Id(redeems.customer),
+            signs_in: access.is_some(),
+            email: link.email.to_string(),
+            leaves_team: access.and_then(|access| access.left_team(ledger)),
+        }
+    })))
 }
 
 /// Returns the next command. The move names the license's version and makes it unredeemable, so it succeeds once.

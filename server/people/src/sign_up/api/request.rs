@@ -17,7 +17,7 @@ use usher_api::http::return_to::ReturnTo;
 use usher_licenses::catalogue::customers::with_address;
 use usher_node::documents::Transaction;
 use usher_node::keyed_hash::invitation_text;
-use usher_notices::mail::{can_send, smtp};
+use usher_notices::mail::{Kind, can_send, smtp};
 use utoipa::ToSchema;
 
 use crate::accounts::logins::Visitor;
@@ -124,7 +124,7 @@ pub(super) async fn start_sign_up(
 ) -> Result<(StatusCode, Answer<LinkRequested>), ApiError> {
     let NewSignUp { email, return_to } = request.value;
     smtp::address(&email).ok_or_else(|| ApiError::field("email", "mail cannot be sent to it; check its spelling"))?;
-    api.limit_links(visitor.source().0)?;
+    api.limit_links(visitor.source().0, Kind::SignUp, &email)?;
     api.cluster().barrier().await?;
     api.cluster().ledger(require_password_sign_up)?;
     let request = Request {
@@ -154,8 +154,8 @@ pub(super) async fn request_email_confirmation(
         let detail = "This server sends no mail. Sign in with an identity provider instead, or ask the vendor.";
         return Err(ApiError::new(Code::Conflict, detail));
     }
-    api.limit_links(source.0)?;
     let person = me::find(&api, own.person)?;
+    api.limit_links(source.0, Kind::Confirmation, &person.email)?;
     let link = Request {
         lookup: api.lookup(),
         secret: &invitation_text(&api.draw()),

@@ -14,7 +14,7 @@ use usher_api::http::email_text::Email;
 use usher_api::http::extract::{Json, NoQuery};
 use usher_api::http::problem::ApiError;
 use usher_api::http::return_to::ReturnTo;
-use usher_notices::mail::can_send;
+use usher_notices::mail::{Kind, can_send};
 use utoipa::ToSchema;
 
 use super::finish::{MailedLink, SignUp, answer, find};
@@ -86,7 +86,7 @@ pub(super) async fn start_password_reset(
     visitor: Visitor,
     request: Json<NewPasswordReset>,
 ) -> Result<(StatusCode, Answer<LinkRequested>), ApiError> {
-    api.limit_links(visitor.source().0)?;
+    api.limit_links(visitor.source().0, Kind::PasswordReset, &request.value.email)?;
     api.cluster().barrier().await?;
     if !api.cluster().ledger(can_send) {
         let detail = "This server sends no mail. Ask your team admin or the vendor for a link.";

@@ -1,5 +1,7 @@
 //! The sign-in with a mailed link.
 
+use std::sync::Arc;
+
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -19,9 +21,10 @@ use usher_api::http::extract::{Json, NoQuery};
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::return_to::ReturnTo;
+use usher_api::http::text::Name;
 use usher_api::{Api, Timestamp};
 use usher_node::documents::{self, CommitError, ONLY, Transaction};
-use usher_notices::mail::can_send;
+use usher_notices::mail::{Kind, can_send};
 use utoipa::ToSchema;
 
 use super::finish::{MailedLink, SignUp, run_steps};
@@ -109,17 +112,13 @@ impl SignInLinkPreview {
         let is_other_admin =
             |person: &&Person| matches!(person.role, Role::MemberAdmin(_)) && person.email != link.email;
         let admins = ledger.people_of(proof.account).filter(is_other_admin).take(NAMED_MAX);
-        let left = match &proof.access {
-            Access::Opens(Some(other)) => other.role.customer().and_then(|team| ledger.customer(team)),
-            _ => None,
-        };
         Some(Self {
             other_admins: admins.map(|admin| admin.email.to_string()).collect(),
             email: link.email.to_string(),
             return_to: link.return_to,
-            signs_in: !matches!(proof.access, Access::ClaimsOnly),
+            signs_in: !matches!(proof.access, Access::ClaimsOnly(_)),
             opens: matches!(proof.access, Access::Opens(_)),
-            leaves_team: left.map(|team| team.name.to_string()),
+            leaves_team: proof.access.left_team(ledger),
             account: LinkCustomer::of(ledger, proof.account)?,
             purchases: proof
                 .purchases
@@ -153,6 +152,8 @@ pub(super) struct LinkLogin {
     /// The id of the preview's `account`, or of one of its `purchases`. Required if the preview has both `opens` and
     /// `purchases`.
     account: Option<id::CustomerId>,
+    /// If the preview has `opens`: the new person's name. Default: the name of the purchase.
+    name: Option<Name>,
 }
 
 /// Get whether people can sign in with a mailed link.
@@ -194,7 +195,7 @@ pub(super) async fn set_sign_in_link(
 
 /// Mail a link that signs in, at most three times per hour to one address. Only two kinds of address get a link. One is
 /// the confirmed address of a customer's member who has no account at an identity provider. The other is the address of
-/// a customer without people.
+/// a customer without people. A member whose address is unconfirmed gets a link that resets the password.
 #[utoipa::path(
     post, path = "/sign-in/link", tag = "people", request_body = NewSignInLink,
     responses((status = 202, description = "The same response for every address.", body = LinkRequested)),
@@ -205,7 +206,7 @@ pub(super) async fn start_sign_in_link(
     visitor: Visitor,
     request: Json<NewSignInLink>,
 ) -> Result<(StatusCode, Answer<LinkRequested>), ApiError> {
-    api.limit_links(visitor.source().0)?;
+    api.limit_links(visitor.source().0, Kind::SignIn, &request.value.email)?;
     api.cluster().barrier().await?;
     if !api.cluster().ledger(can_send) {
         let detail = "This server sends no links for signing in. Use your password.";
@@ -272,6 +273,7 @@ pub(super) async fn finish_sign_in_link(
         totp,
         leave_team,
         account,
+        name,
     } = request.value;
     let proof = Proof::find(&api, visitor.source(), &secret).await?;
     let Proof {
@@ -279,7 +281,7 @@ pub(super) async fn finish_sign_in_link(
     } = chosen(proof, account.map(|Id(id)| id))?;
     let person = match access {
         Access::SignsIn(person) if person.password.is_some() => person,
-        Access::ClaimsOnly => {
+        Access::ClaimsOnly(_) => {
             return Err(ApiError::new(Code::Forbidden, "Sign in with your identity provider."));
         }
         Access::Opens(Some(_)) if !leave_team => {
@@ -288,7 +290,17 @@ pub(super) async fn finish_sign_in_link(
         }
         Access::SignsIn(_) | Access::Opens(_) => {
             let invitation = SecretHash::from_bytes(api.draw());
-            let next = |ledger: &Ledger| Ok(opening::next(ledger, api.lookup(), &link.value, account, invitation)?);
+            let (lookup, name) = (api.lookup(), name.map(Arc::from));
+            let next = |ledger: &Ledger| {
+                Ok(opening::next(
+                    ledger,
+                    lookup,
+                    &link.value,
+                    account,
+                    name.as_ref(),
+                    invitation,
+                )?)
+            };
             run_steps(&api, Actor::Person(link.value.person), next).await?;
             me::find(&api, link.value.person)?
         }
