@@ -58,7 +58,7 @@ pub(super) async fn all(client: &Client, report: &ImportReport) -> Answered {
             }
         }
     }
-    remark(&format!("Key mails queued: {queued}. Mailed earlier: {earlier}."));
+    remark(&format!("Key mails queued: {queued}. Queued earlier: {earlier}."));
     Ok(())
 }
 

@@ -73,7 +73,8 @@ async fn an_application_spends_up_to_the_limit_and_is_told_where_to_get_more() {
         text(&refused["meter"]["resets_at"]).starts_with(&text(&refused["date"])),
         "{refused}"
     );
-    assert!(text(&refused["renewal_url"]).ends_with(&sold.license), "{refused}");
+    let page = format!("{}?meter=pages", sold.license);
+    assert!(text(&refused["renewal_url"]).ends_with(&page), "{refused}");
     assert_eq!(server.audit_size(), recorded);
 
     let top_up = json!({"meter": "pages", "amount": 20, "reference": "order-17"});

@@ -187,6 +187,26 @@ def test_cancellation_is_applied_even_if_the_stripe_key_may_not_read_invoice_ite
     assert "cannot read invoiceitems" in vendor.usher.must("POST", "/billing/test")["checks"][0]["detail"]
 
 
+def test_buyer_who_paid_an_ended_subscription_subscribes_again_and_pays_no_time_twice(vendor: Vendor) -> None:
+    admin, stripe = vendor.admin(), vendor.stripe
+    old = vendor.buy(admin)
+    stripe.set_card(old.subscription, works=False)
+    stripe.advance(32 * DAY)
+    paid_until, invoice = old.period_end(), old.at_stripe("GET")["latest_invoice"]
+    old.at_stripe("DELETE")
+    stripe.call("POST", f"/v1/invoices/{invoice}/pay", {"paid_out_of_band": True})
+    vendor.usher.must("POST", "/billing/sync", {"full": True})
+    vendor.settle()
+    assert (old.outcome(), old.end()) == (("ended", "granted"), paid_until)
+    charges = len(stripe.store.all("charge"))
+    new = vendor.buy(admin, price=vendor.yearly, license_id=old.license)
+    assert (new.license, new.period_end(), len(stripe.store.all("charge"))) == (old.license, paid_until, charges)
+    assert new.outcome() == ("active", "granted") and new.end() >= paid_until
+    stripe.advance(paid_until - stripe.store.now + DAY)
+    vendor.settle()
+    assert new.end() > paid_until + 360 * DAY and len(stripe.store.all("charge")) == charges + 1
+
+
 def test_archived_plan_can_be_bought_again_only_for_an_existing_license(vendor: Vendor) -> None:
     admin = vendor.admin()
     sale = vendor.buy(admin)

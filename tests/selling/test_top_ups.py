@@ -128,9 +128,34 @@ def test_top_up_that_cannot_be_added_raises_an_alert_until_it_can(vendor: Vendor
     shop.set_meters("home")
     vendor.stripe.pay_checkout(purchase)
     assert alerts(shop) == [purchase] and shop.left(license) == []
+    complete = f"/billing/purchases/{purchase}/complete"
+    assert shop.buyer.must("POST", complete).items() >= {"status": "pending", "needs_vendor": True}.items()
+    assert "top_up_added" not in shop.mails()
     shop.set_meters("home", pages={"allowance": 500})
     shop.sync()
     assert shop.left(license) == [2000] and alerts(shop) == []
+    assert not shop.buyer.must("POST", complete)["needs_vendor"] and shop.mails().count("top_up_added") == 1
+
+
+def test_mails_offer_top_ups_and_confirm_them_and_added_seats(vendor: Vendor, relay: Relay) -> None:
+    shop, usher = TopUpShop(vendor), vendor.usher
+    usher.must("PUT", "/mail/settings", relay.settings())
+    shop.set_meters("pro", pages={"allowance": 500}, scans={"allowance": 5})
+    sale, email = vendor.buy(shop.buyer, seats=2), shop.buyer.must("GET", "/me")["email"]
+
+    def mail(text: str) -> str:
+        return until(lambda: [each for each in relay.texts(email) if text in each], text)[0]
+
+    shop.spend(sale.key, 500)
+    shop.spend(sale.key, 5, "scans")
+    assert ["buy a top-up" in mail(f"used all {meter}") for meter in ("pages", "scans")] == [True, False]
+    shop.buy(**shop.more(sale.license, quantity=2))
+    mail("added a top-up of 4,000 pages")
+    assert sale.change(seats=4)["applied"]
+    assert "Includes: 4 seats" in mail("You have bought more seats")
+    sale.change(seats=3)
+    shop.sync()
+    assert [shop.mails().count(kind) for kind in ("top_up_added", "seats_added")] == [1, 1]
 
 
 def test_webhook_names_the_top_up(binary: Path, tmp_path: Path, stripe: Stripe, receiver: Receiver) -> None:

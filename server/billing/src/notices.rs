@@ -19,6 +19,7 @@ use crate::one_time::payment::{Payment, PaymentState};
 use crate::record::{LicenseSource, Record, Sale};
 use crate::settings::OnRefund;
 use crate::statement::DueInvoice;
+use crate::terms::seats_of;
 use crate::wanted::State;
 use crate::{days, key};
 
@@ -78,6 +79,7 @@ pub(crate) fn of_change(
     // The record's revision already prevents duplicates. `attempt` only distinguishes two changes of the same kind.
     let attempt = ledger.seq().get();
     let mut notices = notices(before, now, ledger.at());
+    notices.extend(adds_seats(ledger, before, now).then_some(Notice::SeatsAdded));
     if is_refunded(now) {
         notices.retain(|notice| *notice != Notice::Ended);
         if before.standing.state != State::Refunded {
@@ -196,6 +198,30 @@ pub(crate) fn of_payment(ledger: &Ledger, transaction: &mut Transaction, before:
             mail::queue_with_cause(ledger, transaction, mail, outcome);
         }
     }
+}
+
+/// Queues the mail for a top-up, if the payment has added it.
+pub(crate) fn of_top_up(ledger: &Ledger, transaction: &mut Transaction, payment: &Payment) {
+    if let Some((license, top_up)) = payment.license.zip(payment.order.top_up.as_ref()) {
+        let meter = top_up.meter.to_string();
+        let mail = Mail {
+            customer: payment.order.customer,
+            license,
+            object: payment.id.clone(),
+            attempt: 0,
+            notice: Notice::TopUpAdded { meter },
+        };
+        mail::queue_with_cause(ledger, transaction, mail, Some(top_up.text()));
+    }
+}
+
+/// Whether a change of a running subscription gives its license more seats.
+fn adds_seats(ledger: &Ledger, before: &Record, now: &Record) -> bool {
+    let license = before.license.and_then(|id| ledger.license(id));
+    let is_more = |license| now.standing.seats > before.standing.seats.max(seats_of(ledger, license));
+    matches!(now.standing.state, State::Active | State::InvoiceOpen)
+        && !now.change_withheld
+        && license.is_some_and(is_more)
 }
 
 fn events(before: &Record, now: &Record) -> Vec<EventType> {

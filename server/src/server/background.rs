@@ -81,7 +81,8 @@ impl Background {
         if !matches!(config.api_transport, ApiTransport::Simulated) {
             self.start("mail", &worker, mail::sender::run);
             self.start("license-full-mail", &worker, mail::license_full::run);
-            self.start("meter-mail", &worker, mail::meter_low::run);
+            let sells_top_ups: mail::meter_low::SellsTopUps = usher_billing::api::sells_top_ups;
+            self.start("meter-mail", &(worker.clone(), sells_top_ups), mail::meter_low::run);
             let is_manual: mail::ending::IsManual = usher_billing::manual::is_manual;
             self.start("ending-mail", &(worker.clone(), is_manual), mail::ending::run);
             self.start("owner-mail", &(subjects.api.clone(), worker.clone()), owner_watch::run);

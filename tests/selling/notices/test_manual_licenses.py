@@ -74,7 +74,7 @@ def test_an_import_mails_each_key_once_and_waits_while_the_outbox_is_long(
     (usher.folder / "licenses.csv").write_text("\n".join(table))
     connect(usher, relay.settings())
     run = shell(binary, usher, "usher import licenses.csv --mail-keys; usher import licenses.csv --mail-keys")
-    for line in ["queued: 120. Mailed earlier: 0.", "queued: 0. Mailed earlier: 120.", "has no e-mail address"]:
+    for line in ["queued: 120. Queued earlier: 0.", "queued: 0. Queued earlier: 120.", "has no e-mail address"]:
         assert line in run.stderr
     until(lambda: len(relay.mails) == 120, "all mails")
     assert "OLD-KEY-0007" in relay.text("7@customer.example")

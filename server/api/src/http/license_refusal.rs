@@ -46,7 +46,11 @@ pub fn worded(
         }
         Rejection::MeterLimitReached { ref balance, .. } => {
             let awaits_renewal = ledger.awaits_renewal(license, &balance.meter);
-            limit_reached(balance, awaits_renewal, &time_zone::of(ledger), portal().as_deref())
+            // With the query, the license's page begins with this meter.
+            let has_page = kind != LicenseKind::Trial && !ledger.is_redeemable(license);
+            let query = has_page.then(|| format!("?meter={}", balance.meter));
+            let more = portal().map(|url| url + &query.unwrap_or_default());
+            limit_reached(balance, awaits_renewal, &time_zone::of(ledger), more.as_deref())
         }
         Rejection::UpdatesEnded {
             updates_until,

@@ -1,4 +1,4 @@
-//! The renewal of a batch's license before its end. The subscription starts now, and its first payment is due at that
+//! The renewal of a prepaid term before its end. The subscription starts now, and its first payment is due at that
 //! end, so no time is lost or paid twice. Until then nothing is charged, so the plan and the seats must stay the same.
 
 use ledger::Ledger;
@@ -10,9 +10,11 @@ use usher_api::http::problem::ApiError;
 use crate::manual::is_manual;
 use crate::offer::{Offer, OfferKind};
 use crate::price::Price;
+use crate::record::Record;
 use crate::terms::seats_of;
+use crate::wanted::State;
 
-/// A license of a batch whose term is running. Other licenses that were not sold here may still be billed elsewhere.
+/// A license whose term is running: that of a batch, or paid time that outlasts an ended subscription. Other licenses that were not sold here may still be billed elsewhere.
 pub(super) struct RunningTerm {
     offer: Offer,
     seats: u32,
@@ -27,9 +29,15 @@ pub(super) const fn is_recurring(offer: &Offer) -> bool {
 
 impl RunningTerm {
     pub(super) fn of(ledger: &Ledger, id: LicenseId) -> Option<Self> {
-        let license = ledger.first_use(id).and(ledger.license(id))?;
-        let end = license.expires_at.filter(|end| *end > ledger.at())?;
-        let is_open = license.status == LicenseStatus::Active && !ledger.is_redeemable(id) && is_manual(ledger, id);
+        let license = ledger.license(id)?;
+        let end = match Record::of_license(ledger, id) {
+            Some(old) => {
+                (old.paid_until).filter(|_| old.standing.state == State::Ended && old.paid_until > old.ended_at)
+            }
+            None => (license.expires_at).filter(|_| ledger.first_use(id).is_some() && is_manual(ledger, id)),
+        };
+        let end = end.filter(|end| *end > ledger.at())?;
+        let is_open = license.status == LicenseStatus::Active && !ledger.is_redeemable(id);
         let offer = Some(Offer::of(ledger, license.plan)).filter(|offer| is_open && is_recurring(offer))?;
         Some(Self {
             offer,

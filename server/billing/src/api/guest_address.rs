@@ -13,8 +13,9 @@ use serde::Deserialize;
 use usher_api::http::email_text::Email;
 use usher_api::http::extract::{InPath, Json};
 use usher_api::http::problem::ApiError;
-use usher_node::documents::Transaction;
+use usher_node::documents::{self, Transaction};
 use usher_node::encrypted::Encrypted;
+use usher_notices::mail::message::Message;
 use usher_notices::mail::{self, Mail, Notice};
 use usher_people::sign_up::unopened::is_unopened;
 use utoipa::ToSchema;
@@ -79,7 +80,7 @@ pub(crate) async fn correct_guest_address(
     let mail = Mail {
         customer: before.id,
         license,
-        object: format!("{license} {}", &*email),
+        object: mail_object(license, &email),
         attempt: 0,
         notice: Notice::Key {
             key: Some(Encrypted::new(api.lookup(), key)),
@@ -90,8 +91,19 @@ pub(crate) async fn correct_guest_address(
     api.cluster()
         .ledger(|ledger| mail::queue(ledger, &mut transaction, mail));
     api.billing().commit(transaction).await?;
+    purchase.mailed = api.cluster().ledger(|ledger| is_mailed_again(ledger, license, &email)) == Some(true);
     purchase.email = Some(email.to_string());
     Ok(Answer(purchase))
+}
+
+fn mail_object(license: LicenseId, email: &str) -> String {
+    format!("{license} {email}")
+}
+
+/// Whether the key is mailed to a corrected address; `None` if no mail was queued for such a correction.
+pub(super) fn is_mailed_again(ledger: &Ledger, license: LicenseId, email: &str) -> Option<bool> {
+    let id = Message::id(mail::Kind::Key, &mail_object(license, email), 0);
+    documents::exists::<Message>(ledger, id).then(|| Message::is_mailed(ledger, id))
 }
 
 /// Also replaces the address in the customer's name and on a named seat, where the purchase has put it.

@@ -27,6 +27,7 @@ use usher_node::documents::Transaction;
 use utoipa::ToSchema;
 
 use super::checkout::Checkout;
+use super::guest_address::is_mailed_again;
 use super::one_time;
 use super::order::{choice, chosen_price, is_for_guests, quantity};
 use super::purchase_body::{NewPurchase, Purchase, PurchaseStatus};
@@ -98,8 +99,10 @@ pub(crate) struct GuestPurchase {
     checkout_url: Option<String>,
     /// The e-mail address that the buyer entered on the payment page, or its correction.
     pub(super) email: Option<String>,
-    /// Whether the key is mailed to `email`.
-    mailed: bool,
+    /// Whether the key is mailed to `email`. The mail may still be in the outbox.
+    pub(super) mailed: bool,
+    /// Whether a `pending` purchase was paid for or ordered, but cannot be delivered until the vendor acts on its alert.
+    needs_vendor: bool,
     /// The license. It is shown for one day after the payment arrives, unless its key or its customer has changed.
     pub(super) license: Option<GuestLicense>,
 }
@@ -232,6 +235,7 @@ async fn start(api: &BillingApi, guest: Guest, new: NewGuestPurchase) -> Result<
         checkout_url: session.url,
         email: None,
         mailed: false,
+        needs_vendor: false,
         license: None,
     };
     Ok((
@@ -290,9 +294,12 @@ pub(super) async fn fetch(
     let sold = purchase.license_id.zip(purchase.key);
     let license =
         sold.and_then(|(Id(id), key)| api.cluster().ledger(|ledger| GuestLicense::of(ledger, id, &buyer, key)));
+    let mut mailed = purchase.mailed;
     if let Some(license) = &license {
         let stored = |ledger: &Ledger| Some(ledger.customer(buyer.parse().ok()?)?.email.as_ref()?.to_string());
         email = api.cluster().ledger(stored).or(email);
+        let corrected = |ledger: &Ledger| is_mailed_again(ledger, license.id.0, email.as_deref()?);
+        mailed = api.cluster().ledger(corrected).unwrap_or(mailed);
         let mut transaction = Transaction::default();
         transaction.audit("show_license_key", Some(&license.id.to_string()));
         api.billing().commit(transaction).await?;
@@ -302,7 +309,8 @@ pub(super) async fn fetch(
         status: purchase.status,
         checkout_url: purchase.checkout_url,
         email,
-        mailed: purchase.mailed,
+        mailed,
+        needs_vendor: purchase.needs_vendor,
         license,
     };
     Ok((purchase, stripe, payer))

@@ -58,7 +58,7 @@ pub(crate) struct LicenseBilling {
     can_cancel: bool,
     /// Whether a new purchase can continue this license.
     can_buy: bool,
-    /// For a license of a batch: the prices with which a subscription can continue it before its end. The first payment
+    /// For a prepaid term: the prices with which a subscription can continue it before its end. The first payment
     /// is due at that end.
     early_renewal_prices: Vec<Price>,
     /// Whether renewals, upgrades or seats are for sale only after the license's first use, which sets its dates.

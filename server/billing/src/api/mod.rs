@@ -51,6 +51,7 @@ pub use self::offers::offer_warning;
 pub use self::payments::{payment_problem, payment_warning};
 pub(crate) use self::prices::require_sellable;
 pub(crate) use self::settings::within;
+pub use self::top_ups::sells_top_ups;
 use crate::api::state::BillingApi;
 
 #[rustfmt::skip]

@@ -16,6 +16,7 @@ use crate::one_time::order::{Buys, Order};
 use crate::one_time::payment::{Payment, PaymentState};
 use crate::record::{Record, Sale};
 use crate::stripe::objects::CheckoutSession;
+use crate::wanted::State;
 
 /// What to buy.
 #[derive(Deserialize, ToSchema)]
@@ -71,8 +72,10 @@ pub(crate) struct Purchase {
     pub(super) license_id: Option<LicenseId>,
     /// The license key; `null` if it cannot be shown again.
     pub(super) key: Option<String>,
-    /// Whether the customer also gets a mail.
+    /// Whether the customer also gets a mail. It may still be in the outbox.
     pub(super) mailed: bool,
+    /// Whether a `pending` purchase was paid for or ordered, but cannot be delivered until the vendor acts on its alert.
+    pub(super) needs_vendor: bool,
 }
 
 impl Purchase {
@@ -85,6 +88,7 @@ impl Purchase {
             license_id: None,
             key: None,
             mailed: false,
+            needs_vendor: false,
         }
     }
 
@@ -115,6 +119,7 @@ impl Purchase {
     }
 
     pub(super) fn of_payment(api: &BillingApi, payment: Payment) -> Self {
+        let needs_vendor = payment.license.is_none() && payment.is_kept();
         let is_expected = payment.is_valid() || payment.state == PaymentState::Pending;
         let (id, buys) = (Some(payment.id), payment.order.buys);
         let purchase = match payment.license {
@@ -122,14 +127,24 @@ impl Purchase {
             None if is_expected => Self::new(PurchaseStatus::Pending, id),
             None => Self::new(PurchaseStatus::Expired, id),
         };
-        Self { buys, ..purchase }
+        Self {
+            buys,
+            needs_vendor,
+            ..purchase
+        }
     }
 
     pub(super) fn of(api: &BillingApi, id: String, record: &Record) -> Self {
         match record.license {
             Some(license) => Self::complete(api, Some(id), license),
             None if record.is_final() => Self::new(PurchaseStatus::Expired, Some(id)),
-            None => Self::new(PurchaseStatus::Pending, Some(id)),
+            None => Self {
+                needs_vendor: matches!(
+                    record.standing.state,
+                    State::UnmappedPrice | State::UnknownCustomer | State::Unsupported
+                ),
+                ..Self::new(PurchaseStatus::Pending, Some(id))
+            },
         }
     }
 }

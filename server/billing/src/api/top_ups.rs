@@ -119,6 +119,11 @@ pub(super) fn for_sale(ledger: &Ledger, id: LicenseId) -> Vec<TopUpPrice> {
     prices.filter(|it| has_effect(ledger, id, &it.top_up.meter)).collect()
 }
 
+/// Whether a top-up of this meter can be bought for a license now.
+pub fn sells_top_ups(ledger: &Ledger, id: LicenseId, meter: &str) -> bool {
+    for_sale(ledger, id).iter().any(|it| *it.top_up.meter == *meter)
+}
+
 /// Validates an order of top-ups. Returns what they contain together, and their number.
 pub(super) fn ordered(
     ledger: &Ledger,

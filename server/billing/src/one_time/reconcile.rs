@@ -53,6 +53,9 @@ impl Run {
         let (is_new, is_top_up) = (payment.license.is_none(), payment.order.buys == Buys::TopUp);
         if is_top_up {
             payment.license = payment.top_up(ledger).map(|row| row.license);
+            if is_new && payment.is_valid() && ledger.supports(Feature::Sales) {
+                notices::of_top_up(ledger, &mut transaction, &payment);
+            }
         } else if is_new && payment.is_valid() {
             payment.license = choose_license(ledger, lookup, &payment);
         }

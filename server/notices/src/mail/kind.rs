@@ -40,7 +40,7 @@ pub enum Kind {
     SignIn,
     /// The first payment of a purchase, such as a bank debit, failed after the order, so there is no license.
     PurchaseFailed,
-    /// More seats were bought for a license that was paid once.
+    /// More seats were bought.
     SeatsAdded,
     /// The updates of a license end soon.
     UpdatesEnding,
@@ -62,6 +62,8 @@ pub enum Kind {
     MeterLow,
     /// A license has used all of a meter's allowance and top-ups.
     MeterUsedUp,
+    /// A top-up was bought.
+    TopUpAdded,
 }
 
 /// The fixed data of a kind.
@@ -75,7 +77,7 @@ pub(crate) struct Definition {
 }
 
 impl Kind {
-    pub const ALL: [Self; 27] = [
+    pub const ALL: [Self; 28] = [
         Self::Key,
         Self::TrialEnding,
         Self::Renewal,
@@ -83,6 +85,7 @@ impl Kind {
         Self::UpdatesEnding,
         Self::UpdatesRenewed,
         Self::Upgraded,
+        Self::TopUpAdded,
         Self::Refunded,
         Self::PurchaseFailed,
         Self::PaymentFailed,
@@ -127,7 +130,7 @@ impl Kind {
     pub(crate) const fn concerns_admins(self) -> bool {
         !matches!(
             self,
-            Self::Key | Self::SeatsAdded | Self::UpdatesRenewed | Self::Upgraded
+            Self::Key | Self::SeatsAdded | Self::UpdatesRenewed | Self::Upgraded | Self::TopUpAdded
         )
     }
 
@@ -166,7 +169,9 @@ impl Kind {
             Self::TrialEnding | Self::Renewal | Self::Ending | Self::UpdatesEnding | Self::UpdatesRenewed => &[
                 "vendor", "customer", "product", "plan", "seats", "date", "includes", "counted",
             ],
-            Self::MeterLow | Self::MeterUsedUp => &["vendor", "customer", "product", "plan", "meter", "details"],
+            Self::MeterLow | Self::MeterUsedUp | Self::TopUpAdded => {
+                &["vendor", "customer", "product", "plan", "meter", "details"]
+            }
             Self::Redeem => &["vendor", "product", "plan"],
             Self::Refunded => &["vendor", "customer", "product", "payment", "outcome"],
             Self::Problem | Self::ProblemGone => &["vendor", "server", "topic", "details"],
@@ -297,7 +302,7 @@ impl Kind {
             Self::SeatsAdded => Definition {
                 name: "seats_added",
                 subject: "Your license for {product} has more {counted}",
-                body: "We received your payment for more {counted}.\n\nPlan: {plan}\nIncludes: {includes}\n\nYour license key stays \
+                body: "You have bought more {counted}.\n\nPlan: {plan}\nIncludes: {includes}\n\nYour license key stays \
                        the same.",
                 action: "Open your license",
             },
@@ -320,6 +325,13 @@ impl Kind {
                 subject: "You now have {product} {plan}",
                 body: "We received your payment for the upgrade.\n\nPlan: {plan}\nIncludes: {includes}\n\nYour license key \
                        stays the same. {product} gets the new plan at its next check.",
+                action: "Open your license",
+            },
+            Self::TopUpAdded => Definition {
+                name: "top_up_added",
+                subject: "Your license for {product} has more {meter}",
+                body: "We received your payment, and added a top-up of {details}.\n\nIt is used after your allowance. Your \
+                       license key stays the same.",
                 action: "Open your license",
             },
             Self::Refunded => Definition {

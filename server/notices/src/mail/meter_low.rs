@@ -8,6 +8,7 @@ use anyhow::Result;
 use ledger::Ledger;
 use ledger::audit::{AuditEvent, AuditLeaf, LeafV1, Topic};
 use ledger::catalogue::LicenseStatus;
+use ledger::id::LicenseId;
 use ledger::meter::{Balance, MeterEvent, Period};
 use ledger::time::At;
 use storage::checkpoint::Order;
@@ -27,8 +28,11 @@ const REREAD_MS: u64 = 3_600_000;
 
 const RECORDS_AT_ONCE: usize = 1_000;
 
+/// Whether a top-up of this meter can be bought for a license.
+pub type SellsTopUps = fn(&Ledger, LicenseId, &str) -> bool;
+
 /// Runs as long as the server.
-pub async fn run(worker: Worker) {
+pub async fn run((worker, sells_top_ups): (Worker, SellsTopUps)) {
     let has_meters = |ledger: &Ledger| {
         ledger
             .plans(None)
@@ -46,7 +50,7 @@ pub async fn run(worker: Worker) {
         };
         match worker.cluster.ledger(news) {
             (size, false) => read_to = Some(size),
-            (_, true) => match look(&worker, read_to).await {
+            (_, true) => match look(&worker, sells_top_ups, read_to).await {
                 Ok(end) => read_to = Some(end),
                 Err(error) => tracing::warn!(%error, "could not check for meters that run low"),
             },
@@ -55,7 +59,7 @@ pub async fn run(worker: Worker) {
 }
 
 /// Queues the mails for the records from this index on, and returns the next index.
-async fn look(worker: &Worker, from: Option<u64>) -> Result<u64> {
+async fn look(worker: &Worker, sells_top_ups: SellsTopUps, from: Option<u64>) -> Result<u64> {
     let history = worker.cluster.history();
     let recently = At::from_ms(worker.now().ms().saturating_sub(REREAD_MS));
     let mut next = match from {
@@ -70,7 +74,9 @@ async fn look(worker: &Worker, from: Option<u64>) -> Result<u64> {
         let records = records.await?;
         for record in &records {
             let (leaf, _) = AuditLeaf::decode(&record.leaf)?.into_parts();
-            worker.cluster.ledger(|ledger| notify(ledger, &mut transaction, &leaf));
+            worker
+                .cluster
+                .ledger(|ledger| notify(ledger, &mut transaction, sells_top_ups, &leaf));
             worker.commit_if_full(&mut transaction).await?;
             next = record.index + 1;
         }
@@ -82,7 +88,7 @@ async fn look(worker: &Worker, from: Option<u64>) -> Result<u64> {
 }
 
 /// Queues the mail for a record, unless a top-up, a reset, more use or the license's end has made it untrue.
-fn notify(ledger: &Ledger, transaction: &mut Transaction, leaf: &LeafV1) -> Option<bool> {
+fn notify(ledger: &Ledger, transaction: &mut Transaction, sells_top_ups: SellsTopUps, leaf: &LeafV1) -> Option<bool> {
     let AuditEvent::Meter {
         license,
         balance: then,
@@ -115,7 +121,10 @@ fn notify(ledger: &Ledger, transaction: &mut Transaction, leaf: &LeafV1) -> Opti
         },
     };
     let awaits_renewal = ledger.awaits_renewal(license.id, meter);
-    let details = format!("{}\n\n{}", figures(&now), renewal(ledger, &now, awaits_renewal));
+    let mut details = format!("{}\n\n{}", figures(&now), renewal(ledger, &now, awaits_renewal));
+    if sells_top_ups(ledger, license.id, meter) {
+        details += " You can buy a top-up on the page of your license.";
+    }
     Some(queue_with_cause(ledger, transaction, mail, Some(details)))
 }
 

@@ -76,6 +76,8 @@ pub enum Notice {
     },
     /// More seats were bought.
     SeatsAdded,
+    /// A top-up was bought. The mail's cause says what it contains.
+    TopUpAdded { meter: String },
     /// An upgrade was bought.
     Upgraded,
     /// A payment was refunded in full.
@@ -122,6 +124,10 @@ pub fn queue_with_cause(ledger: &Ledger, transaction: &mut Transaction, mail: Ma
             (if is_used_up { Kind::MeterUsedUp } else { Kind::MeterLow }, None, None)
         }
         Notice::SeatsAdded => (Kind::SeatsAdded, None, None),
+        Notice::TopUpAdded { meter } => {
+            topic = meter;
+            (Kind::TopUpAdded, None, None)
+        }
         Notice::Upgraded => (Kind::Upgraded, None, None),
         Notice::Refunded { payment } => {
             let date;
@@ -138,6 +144,7 @@ pub fn queue_with_cause(ledger: &Ledger, transaction: &mut Transaction, mail: Ma
         | Kind::MeterUsedUp
         | Kind::Ending
         | Kind::SeatsAdded
+        | Kind::TopUpAdded
         | Kind::UpdatesRenewed
         | Kind::Upgraded => {
             format!("/portal/licenses/{}", mail.license)

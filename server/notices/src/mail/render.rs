@@ -296,6 +296,7 @@ fn examples(kind: Kind, date: At) -> Vec<(&'static str, String)> {
     let details = match kind {
         Kind::MeterLow => "Used: 400\nLeft: 100\n\nUse beyond that is refused.",
         Kind::MeterUsedUp => "Used: 500\nLeft: 0\n\nUse beyond that is refused.",
+        Kind::TopUpAdded => "2,000 pages",
         _ => "This is an example. A real mail has the details here.",
     };
     let values = [

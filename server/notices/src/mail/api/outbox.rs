@@ -4,6 +4,7 @@ use axum::Json as Answer;
 use axum::extract::State;
 use ledger::Ledger;
 use ledger::id::{CustomerId, DocumentId};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -244,6 +245,9 @@ pub(super) async fn send_test_mail(
     require_server(&api)?;
     let (id, TestMail { to, kind }) = (DocumentId::from_bytes(caller.derive(&api, "id")), request.value);
     let kind = kind.unwrap_or(Kind::Key);
+    if kind == Kind::TopUpAdded {
+        api.require(Feature::Sales, "kind")?;
+    }
     let mail = Message::test(kind, Some(&to), api.cluster().ledger(Ledger::at));
     let mut transaction = Transaction::default();
     transaction
