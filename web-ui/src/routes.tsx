@@ -131,7 +131,11 @@ const routes = root.addChildren([
   at('/portal', () => import('./pages/portal/LicenseList')),
   at('/portal/messages', () => import('./pages/portal/Messages')),
   at('/portal/billing', () => import('./pages/portal/Billing')),
-  at('/portal/licenses/$id', () => import('./pages/portal/LicenseDetail')),
+  listAt<'/portal/licenses/$id', { meter?: string }>(
+    '/portal/licenses/$id',
+    () => import('./pages/portal/LicenseDetail'),
+    { meter: text },
+  ),
   listAt<'/portal/seats', SearchFilter>('/portal/seats', () => import('./pages/portal/LiveSeats'), { search: text }),
   listAt<'/portal/team', PersonFilters>('/portal/team', () => import('./pages/PersonList'), persons),
   at('/portal/help', () => import('./pages/portal/Help')),

@@ -52,7 +52,15 @@ export const theme = {
     Notification: { defaultProps: { closeButtonProps: { 'aria-label': 'Close' } } },
     Tooltip: { defaultProps: { openDelay: 250, fz: 'xs' } },
     // The first menu item gets the focus through data-autofocus, so the placeholder is not needed.
-    Menu: { defaultProps: { shadow: 'md', position: 'bottom-end', withInitialFocusPlaceholder: false } },
+    Menu: {
+      defaultProps: {
+        shadow: 'md',
+        position: 'bottom-end',
+        withInitialFocusPlaceholder: false,
+        // A menu that is wider than the screen widens the page, which moves the menu again, without end.
+        styles: { dropdown: { maxWidth: 'min(24rem, 100vw - 2rem)', overflowWrap: 'anywhere' } },
+      },
+    },
     // Menus and option lists open inside <main>, so that they belong to a landmark.
     Popover: { defaultProps: { portalProps: { target: '#main' } } },
   },

@@ -74,8 +74,11 @@ def test_redeemed_key_with_a_term_is_renewed_before_its_end(shop: Shop, tab: Tab
     shop.usher.anonymous().must("POST", "/redeem", {"license_key": key, "email": BUYER})
     tab.page.goto(shop.mailed(r"http\S+/redeem#\S+")[0])
     tab.press("Redeem the key")
+    statuses: list[int] = []
+    tab.page.on("response", lambda response: statuses.append(response.status))
     tab.press("Sign in")
     tab.follow("Studio Pro")
+    assert 403 not in statuses
     tab.sees("You can renew or upgrade here after you have entered your key")
     tab.inspect("before-first-use")
 

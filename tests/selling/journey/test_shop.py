@@ -1,7 +1,7 @@
 """What a visitor sees in the shop: discount codes, limits, and a slow or broken connection."""
 
 from playwright.sync_api import Route, expect
-from usher_kit.browser import Tab
+from usher_kit.browser import PHONE, Tab
 
 from .shop import BUYER, Shop, pay
 
@@ -66,4 +66,28 @@ def test_a_guest_adds_an_order_number_and_corrects_the_address(shop: Shop, tab: 
     tab.fill("E-mail", BUYER)
     tab.inspect("guest-address")
     tab.confirm("Mail the key there")
-    tab.sees(f"The key was sent to {BUYER}")
+    tab.sees(f"We are also mailing it to {BUYER}")
+    tab.page.set_viewport_size(PHONE)
+    tab.inspect("phone-guest-key")
+    down = {"code": "STRIPE_UNAVAILABLE", "status": 503, "detail": "Stripe does not respond. Try again."}
+    tab.page.route("**/complete", lambda route: route.fulfill(status=503, json=down))
+    tab.page.reload()
+    tab.sees("your payment is safe", "we mail you the key")
+    tab.inspect("phone-stripe-down")
+
+    tab.page.goto(f"{shop.url}/portal")
+    tab.sees("or with a password")
+    tab.fill("E-mail", BUYER)
+    tab.inspect("phone-portal-sign-in")
+    tab.press("Mail me a sign-in link")
+    tab.page.goto(shop.mailed(r"http\S+/sign-in-link#\S+")[0])
+    tab.fill(
+        "Your name (optional)", name := "Fraunhofer-Institut für Produktionstechnik und Automatisierung in Stuttgart"
+    )
+    tab.inspect("phone-first-sign-in")
+    tab.press("Sign in")
+    tab.press("Account")
+    expect(tab.page.get_by_role("menu").get_by_text(name)).to_be_in_viewport(ratio=1)
+    tab.inspect("phone-account-menu", axe=False)
+    tab.page.get_by_role("menuitem", name="Sign out").click()
+    tab.sees("Sign in to Lumen")

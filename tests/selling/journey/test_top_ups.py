@@ -1,6 +1,7 @@
 """A vendor puts a top-up on sale, and a subscriber buys two, adds a seat and cancels."""
 
-from usher_kit.browser import Tab
+from playwright.sync_api import expect
+from usher_kit.browser import PHONE, Tab
 
 from .shop import Shop, create_account, pay
 
@@ -30,9 +31,15 @@ def test_subscriber_buys_top_ups(shop: Shop, tab: Tab) -> None:
     create_account(tab)
     tab.press("Continue to payment")
     pay(tab)
-    tab.key()
-    tab.page.goto(f"{shop.url}/portal/licenses/{shop.license()['id']}")
-    tab.press("Buy more pages")
+    seat = usher.anonymous().must("POST", "/licenses/acquire", {"license_key": tab.key(), "hardware_id": "one-desk"})
+    spend = {"token": seat["signed_token"], "meter": "pages"}
+    more = usher.call("POST", "/meters/spend", spend | {"amount": 600}).body["renewal_url"]
+    tab.page.set_viewport_size(PHONE)
+    tab.page.goto(more)
+    expect(tab.text("You have 500 pages left")).to_be_in_viewport()
+    expect(tab.button("Buy more pages").first).to_be_in_viewport(ratio=1)
+    tab.inspect("phone-buy-more")
+    tab.button("Buy more pages").first.click()
     tab.fill("How many top-ups", "2")
     tab.sees("4,000 pages", "$20")
     tab.inspect("top-up-order")
@@ -54,6 +61,14 @@ def test_subscriber_buys_top_ups(shop: Shop, tab: Tab) -> None:
     tab.sees("stops working when the license ends")
     tab.confirm("Cancel subscription")
     tab.sees("License ends")
+
+    usher.must("POST", "/meters/spend", spend | {"amount": 4550})
+    usher.person("bob@engines.example", "member", shop.license()["customer"]["id"])
+    tab.page.context.clear_cookies()
+    tab.open_as(f"{shop.url}/portal/licenses/{shop.license()['id']}", "bob@engines.example")
+    tab.sees("You have no pages left", "To get more, ask Ada Lovelace")
+    expect(tab.button("Buy more pages").or_(tab.page.locator("a[href$='/messages']"))).to_have_count(0)
+    tab.inspect("phone-member-used-up")
     usher.must("POST", f"/licenses/{shop.license()['id']}/revoke", {"reason": "Fraud"})
     tab.page.reload()
     tab.sees("Nothing can be spent, because the license is revoked")

@@ -19,7 +19,6 @@ export const isBilled = (sold: LicenseBilling) =>
 /** Whether the owner can buy something for a license with a one-time payment, now or after its first use. */
 export const hasOffers = (sold: LicenseBilling) =>
   Boolean(sold.renewal) ||
-  Boolean(sold.top_ups) ||
   sold.can_add_seats ||
   sold.upgrades.length > 0 ||
   sold.early_renewal_prices.length > 0 ||

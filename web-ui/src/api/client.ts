@@ -26,6 +26,8 @@ export class Problem extends Error {
   readonly code: string;
   readonly status: number;
   readonly requestId?: string;
+  /** In seconds. */
+  readonly retryAfter: number;
   readonly fields: { field: string; problem: string }[];
 
   constructor(problem: ProblemBody) {
@@ -33,6 +35,7 @@ export class Problem extends Error {
     this.code = problem.code;
     this.status = problem.status ?? 0;
     this.requestId = problem.request_id;
+    this.retryAfter = problem.retry_after ?? 0;
     this.fields = problem.errors ?? [];
   }
 
@@ -77,6 +80,9 @@ export async function body<T>(answer: Promise<{ data?: T; error?: unknown; respo
 
 const PAUSES_MS = [300, 800, 1500, 2500];
 
+/** A rate limit that lasts longer than this many seconds outlasts all pauses. */
+const RETRY_AFTER_MAX = 10;
+
 /** Sends a change and retries temporary errors. The idempotency key ensures that it is applied once. */
 export async function sendChange<T>(
   send: () => Promise<{ data?: T; error?: unknown; response: Response }>,
@@ -86,6 +92,7 @@ export async function sendChange<T>(
       return await body(send());
     } catch (error) {
       if (!(error instanceof Problem && error.isTemporary)) throw error;
+      if (error.code === 'RATE_LIMITED' && error.retryAfter > RETRY_AFTER_MAX) throw error;
       await new Promise((resolve) => setTimeout(resolve, pause));
     }
   }

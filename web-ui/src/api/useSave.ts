@@ -42,7 +42,9 @@ export function useSave<Input, Output>({ send, successMessage, onDone }: Change<
     onSuccess: (output, _, draft) => {
       discardDraft(draft);
       void client.invalidateQueries();
-      if (successMessage) notifications.show({ message: successMessage(output) });
+      const message = successMessage?.(output);
+      // A double tap gets two answers. With the id, the message is shown once.
+      if (message) notifications.show({ id: message, message });
       onDone?.(output);
     },
   });

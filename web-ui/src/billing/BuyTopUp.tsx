@@ -14,21 +14,23 @@ type Choice = Schemas['TopUpPrice'];
 /** The most top-ups in one order, as in the API. */
 const QUANTITY_MAX = 100;
 
-export function BuyTopUp({ license, sold }: { license: License; sold: LicenseBilling }) {
-  const { dialog, open, close } = useDialog<`top-up:${string}`>();
-  const [name, all] = [`top-up:${license.id}` as const, sold.top_ups ?? []];
+/** The top-ups of a meter. One that is sold in the buyer's currency is not offered in others. */
+export function topUpsOf(sold: LicenseBilling, meter: string): Choice[] {
+  const all = (sold.top_ups ?? []).filter(({ top_up }) => top_up.meter === meter);
   const currency = sold.subscription?.price?.currency ?? sold.payments[0]?.currency;
-  const meters = new Set(all.filter(({ price }) => price.currency === currency).map(({ top_up }) => top_up.meter));
-  // A meter that is sold in the buyer's currency is not offered in others.
-  const choices = all.filter(({ price, top_up }) => price.currency === currency || !meters.has(top_up.meter));
+  const own = all.filter(({ price }) => price.currency === currency);
+  return own.length > 0 ? own : all;
+}
+
+export function BuyTopUp({ license, sold, meter }: { license: License; sold: LicenseBilling; meter: string }) {
+  const { dialog, open, close } = useDialog<`top-up:${string}`>();
+  const [name, title, choices] = [`top-up:${meter}` as const, `Buy more ${meter}`, topUpsOf(sold, meter)];
   const [first] = choices;
   if (!first) return null;
-  const isOfOneMeter = choices.every(({ top_up }) => top_up.meter === first.top_up.meter);
-  const title = `Buy more${isOfOneMeter ? ` ${first.top_up.meter}` : ''}`;
   const renews = Boolean(sold.subscription) && sold.can_cancel;
   return (
     <>
-      <Button variant="default" onClick={() => open(name)}>
+      <Button variant="default" size="compact-sm" onClick={() => open(name)}>
         {title}
       </Button>
       {dialog === name && <Order {...{ title, license, renews, choices, first }} onClose={close} />}

@@ -1,4 +1,4 @@
-// For a customer's admin: top-ups, and for a license without a subscription more seats, further updates and upgrades.
+// For a customer's admin: more seats, further updates and upgrades for a license without a subscription.
 import { Button, NativeSelect, Text } from '@mantine/core';
 import { useState } from 'react';
 import type { LicenseBilling, Offer, Price } from '../api/billing';
@@ -9,7 +9,6 @@ import { boughtSeats, isUnlimited, seatCount, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { useDialog } from '../ui/useDialog';
-import { BuyTopUp } from './BuyTopUp';
 import { NewAllowances } from './NewAllowances';
 import { OneTimePayment } from './OneTimePayment';
 
@@ -25,7 +24,6 @@ export function OneTimeActions({ license, sold }: { license: License; sold: Lice
   const { renewal } = sold;
   return (
     <>
-      <BuyTopUp license={license} sold={sold} />
       {renewal && renewalPrice && (
         <Button variant="default" onClick={() => open(`updates:${id}`)}>
           Renew updates

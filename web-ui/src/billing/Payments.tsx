@@ -39,12 +39,16 @@ const columns = (isForVendor: boolean): Column<Payment>[] => [
   {
     label: 'State',
     wrap: true,
-    cell: ({ state, alert, explanation }) => (
-      <div>
-        <Status tone={alert && isForVendor ? 'warn' : STATES[state].tone}>{STATES[state].name}</Status>
-        {alert && isForVendor && <div className="dim small">{explanation}</div>}
-      </div>
-    ),
+    cell: ({ state, alert, explanation, license_id }) => {
+      const undelivered = state === 'paid' && !license_id && 'Not delivered. Our staff have an alert about it.';
+      const note = isForVendor ? alert && explanation : undelivered;
+      return (
+        <div>
+          <Status tone={note ? 'warn' : STATES[state].tone}>{STATES[state].name}</Status>
+          {note && <div className="dim small">{note}</div>}
+        </div>
+      );
+    },
   },
   {
     label: 'Amount',

@@ -107,7 +107,7 @@ export function MailImportedKeys({ licenses }: { licenses: Schemas['ImportedLice
     return (
       <>
         <Callout title={`${quantity(count('queued'), 'key mail')} queued`} alert>
-          Mailed earlier: {count('already_mailed')}. Without an e-mail address: {count('no_recipient')}. Not active:{' '}
+          Queued earlier: {count('already_mailed')}. Without an e-mail address: {count('no_recipient')}. Not active:{' '}
           {count('not_active')}.
         </Callout>
         <PortalAccess />

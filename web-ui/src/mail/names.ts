@@ -7,6 +7,7 @@ export const KINDS: { [kind in Schemas['MailKind']]: string } = {
   trial_ending: 'Trial ends soon',
   renewal: 'Renewal',
   seats_added: 'Seats added',
+  top_up_added: 'Top-up added',
   updates_ending: 'Updates end soon',
   updates_renewed: 'Updates renewed',
   upgraded: 'Upgrade',

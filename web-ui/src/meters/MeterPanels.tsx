@@ -2,8 +2,10 @@
 import { Button, Menu } from '@mantine/core';
 import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
+import { billing } from '../api/billing';
 import type { License } from '../api/queries';
 import { useAccount, usePermissions } from '../auth/login';
+import { BuyTopUp } from '../billing/BuyTopUp';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { Panel } from '../ui/PageLayout';
 import { QueryResult } from '../ui/QueryResult';
@@ -35,6 +37,9 @@ function MeterPanel({ license, meter }: { license: License; meter: Meter }) {
   const error = topUps.error ?? (showsHolds && holds.error);
   const mayGive = may.sell && !license.trial && license.status !== 'revoked';
   const mayLower = may.sell && meter.used > meter.from_top_ups;
+  const isBuyer = !isStaff && may.pay;
+  const sold = useQuery({ ...billing.ofLicense(license.id), enabled: isBuyer }).data;
+  const buy = isBuyer && sold?.top_ups && <BuyTopUp license={license} sold={sold} meter={name} />;
   const props = { license: license.id, meter, onClose: close };
   const actions = (
     <>
@@ -57,7 +62,7 @@ function MeterPanel({ license, meter }: { license: License; meter: Meter }) {
     </>
   );
   return (
-    <Panel title={`Usage of ${name}`} actions={(mayGive || mayLower) && actions} flush>
+    <Panel title={`Usage of ${name}`} actions={mayGive || mayLower ? actions : buy} flush>
       <div className="meter">
         <Balance license={license} meter={meter} isStaff={isStaff} />
         <MeterPlot meter={meter} />

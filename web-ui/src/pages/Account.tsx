@@ -2,7 +2,6 @@
 
 import { Button, Group, PasswordInput, Stack, Text, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { queries } from '../api/queries';
@@ -29,7 +28,7 @@ import { useDialog } from '../ui/useDialog';
 export function Page() {
   const account = useAccount();
   const { dialog, open, close } = useDialog<'name' | 'password' | 'on' | 'off'>();
-  const { licenses, isPrivate } = useHoldings();
+  const { licenses } = useHoldings();
   if (!account) return null;
   if (account.kind === 'token') {
     return (
@@ -81,11 +80,6 @@ export function Page() {
         />
       </Panel>
       {(!account.customer || licenses.some(hasSessions)) && <UserTokens />}
-      {isPrivate && (
-        <Text size="sm" c="dimmed">
-          Does someone else manage your licenses too? <Link to="/portal/team">Invite them</Link>.
-        </Text>
-      )}
       <Logins />
       {dialog === 'name' && <OwnNameForm name={account.name} onClose={close} />}
       {dialog === 'password' && <ChangePassword onClose={close} />}

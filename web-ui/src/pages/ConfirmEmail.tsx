@@ -5,7 +5,7 @@ import { api } from '../api/client';
 import { useSave } from '../api/useSave';
 import { useAccount } from '../auth/login';
 import { BASE_PATH } from '../basePath';
-import { Callout } from '../ui/Callout';
+import { CheckInbox } from '../shell/CheckInbox';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { PageLayout, Panel } from '../ui/PageLayout';
 
@@ -26,12 +26,7 @@ function RequestLink() {
     send: (return_to: string, header) =>
       api.POST('/api/v1/me/email-confirmation', { params: { header }, body: { return_to } }),
   });
-  if (request.isSuccess)
-    return (
-      <Callout title="Check your inbox" alert>
-        Open the link within 24 hours.
-      </Callout>
-    );
+  if (request.isSuccess) return <CheckInbox>We are sending you a link that works for 24 hours.</CheckInbox>;
   return (
     <>
       <Text size="sm">Free and trial licenses, and a company's contact address, need a confirmed e-mail address.</Text>

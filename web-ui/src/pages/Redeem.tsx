@@ -2,20 +2,23 @@
 // uses the link, so a mail scanner that opens the page redeems nothing.
 import { Button, Stack, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
-import { useMutation } from '@tanstack/react-query';
+import { useMutation, useQuery } from '@tanstack/react-query';
 import { Link, useLocation, useNavigate } from '@tanstack/react-router';
-import { api, type Problem, type Schemas, sendChange } from '../api/client';
+import { api, body, Problem, type Schemas, sendChange } from '../api/client';
 import { useFieldErrors } from '../forms/useFieldErrors';
+import { CheckInbox } from '../shell/CheckInbox';
+import { LinkRequest } from '../shell/LinkRequest';
 import { SignedOutLayout } from '../shell/SignedOutLayout';
 import { Callout } from '../ui/Callout';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { Panel } from '../ui/PageLayout';
+import { QueryResult } from '../ui/QueryResult';
 
 export function Page() {
   const secret = useLocation().hash;
   return (
     <SignedOutLayout title="Redeem your key">
-      <Panel>{secret ? <UseLink secret={secret} /> : <AskForLink />}</Panel>
+      <Panel>{secret ? <UseLink key={secret} secret={secret} /> : <AskForLink />}</Panel>
       <Text ta="center" size="sm" mt="md">
         Redeemed it already, or bought it here? <Link to="/portal">Sign in</Link>
       </Text>
@@ -38,10 +41,7 @@ function AskForLink() {
   if (ask.isSuccess) {
     return (
       <Stack gap="sm" style={{ overflowWrap: 'anywhere' }}>
-        <Callout title="Check your inbox" alert>
-          We have sent a link to {form.values.email}. Open it within 15 minutes. An address gets at most three links in
-          an hour.
-        </Callout>
+        <CheckInbox>We are sending a link to {form.values.email}. Open it within 15 minutes.</CheckInbox>
         <Button variant="default" size="sm" onClick={ask.reset}>
           Use another address
         </Button>
@@ -75,6 +75,11 @@ function AskForLink() {
 
 function UseLink({ secret }: { secret: string }) {
   const navigate = useNavigate();
+  const check = useQuery({
+    queryKey: ['redemption', secret],
+    queryFn: () => body(api.POST('/api/v1/redeem/finish', { body: { secret, check: true } })),
+    staleTime: 'static',
+  });
   const finish = useMutation<Schemas['Redemption'], Problem>({
     mutationFn: () => sendChange(() => api.POST('/api/v1/redeem/finish', { body: { secret } })),
     onSuccess: ({ signs_in, customer_id: redeemed }) => {
@@ -83,12 +88,24 @@ function UseLink({ secret }: { secret: string }) {
   });
   if (finish.data?.signs_in === false) {
     return (
-      <Callout title="The key is redeemed" alert>
-        This address cannot sign in as a customer. Ask the vendor to give the license to another address.
-      </Callout>
+      <Stack gap="sm">
+        <Callout title="The key is redeemed" alert>
+          To open your license, you need a new link.
+        </Callout>
+        <LinkRequest
+          path="/api/v1/sign-in/link"
+          email={finish.data.email}
+          returnTo="/portal"
+          label="Mail me a sign-in link"
+        >
+          If this address can sign in as a customer, we are sending it a link. Otherwise, ask the vendor to give the
+          license to another address.
+        </LinkRequest>
+      </Stack>
     );
   }
-  if (finish.error?.code === 'INVITATION_INVALID' || finish.error?.fields.length) {
+  const error = finish.error ?? check.error;
+  if (error instanceof Problem && (error.code === 'INVITATION_INVALID' || error.fields.length > 0)) {
     return (
       <Stack gap="sm">
         <Callout tone="warn" title="This link has expired or was already used" alert>
@@ -101,12 +118,31 @@ function UseLink({ secret }: { secret: string }) {
     );
   }
   return (
-    <Stack gap="sm">
-      <Text size="sm">The license then belongs to your address. Your key and your computers stay the same.</Text>
-      {finish.error && <ErrorMessage error={finish.error} />}
-      <Button size="sm" variant="filled" loading={finish.isPending || finish.isSuccess} onClick={() => finish.mutate()}>
-        Redeem the key
-      </Button>
-    </Stack>
+    <QueryResult query={check}>
+      {({ email, signs_in, leaves_team }) => (
+        <Stack gap="sm" style={{ overflowWrap: 'anywhere' }}>
+          <Text size="sm">The license then belongs to {email}. Your key and your computers stay the same.</Text>
+          {(leaves_team || !signs_in) && (
+            <Callout tone="warn">
+              <div>
+                {leaves_team
+                  ? `This address is in the team of ${leaves_team}. To open the license, you must leave that team. To stay in it, `
+                  : "This link cannot sign you in. If the address belongs to the vendor's staff or to a disabled account, "}
+                <Link to="/redeem">use another address</Link>.
+              </div>
+            </Callout>
+          )}
+          {finish.error && <ErrorMessage error={finish.error} />}
+          <Button
+            size="sm"
+            variant="filled"
+            loading={finish.isPending || finish.isSuccess}
+            onClick={() => finish.mutate()}
+          >
+            Redeem the key
+          </Button>
+        </Stack>
+      )}
+    </QueryResult>
   );
 }

@@ -1,6 +1,6 @@
 // The mailed sign-in link leads here. Only the button redeems the link, so a mail scanner that opens the page does not
 // use it up.
-import { Button, Checkbox, Stack, Text } from '@mantine/core';
+import { Button, Checkbox, Stack, Text, TextInput } from '@mantine/core';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Link, useLocation, useSearch } from '@tanstack/react-router';
 import { type FormEvent, useState } from 'react';
@@ -62,6 +62,7 @@ function Confirm({ secret, link }: { secret: string; link: Preview }) {
   const [chosen, setChosen] = useState(
     offered(link).flatMap(({ id }) => (id === redeemed && purchases.length > 0 ? id : [])),
   );
+  const [name, setName] = useState('');
   const [leaves, setLeaves] = useState(false);
   const finish = useMutation<unknown, Problem>({
     mutationFn: async () => {
@@ -69,7 +70,13 @@ function Confirm({ secret, link }: { secret: string; link: Preview }) {
       const added = chosen.filter((id) => id !== account);
       const claim = { secret, purchases: added, account: account ?? link.account.id };
       if (added.length > 0) await body(api.POST('/api/v1/sign-in/link/claim', { body: claim }));
-      const login = { secret, account, totp: code.trim() || undefined, leave_team: leaves || undefined };
+      const login = {
+        secret,
+        account,
+        totp: code.trim() || undefined,
+        leave_team: leaves || undefined,
+        name: name.trim() || undefined,
+      };
       if (signs_in) await body(api.POST('/api/v1/sign-in/link/finish', { body: login }));
     },
     onSuccess: () => location.replace(SERVER_URL + link.return_to),
@@ -102,6 +109,16 @@ function Confirm({ secret, link }: { secret: string; link: Preview }) {
             </Text>
           )}
           {purchases.length > 0 && <Purchases link={link} chosen={chosen} onChange={setChosen} />}
+          {opens && (
+            <TextInput
+              label="Your name (optional)"
+              description="People whom you invite see it."
+              autoComplete="name"
+              maxLength={100}
+              value={name}
+              onChange={(event) => setName(event.currentTarget.value)}
+            />
+          )}
           <OneTimeCode error={finish.error} value={code} onChange={setCode} />
           <Button
             type="submit"

@@ -11,7 +11,7 @@ export function InvitationLinks({ invited, onClose }: { invited: Invited[]; onCl
   const until = first?.invited_until ? ` until ${dateText(first.invited_until)}` : '';
   const unsent = invited.filter(({ mailed }) => !mailed).map(({ email }) => email);
   const except = unsent.length > 0 ? `, except to ${unsent.join(', ')}` : '';
-  const mailed = `${isOne ? 'This' : 'Each'} link is also sent by e-mail${except}. It is shown here only once, and is valid${until}.`;
+  const mailed = `We are also mailing ${isOne ? 'this' : 'each'} link${except}. It is shown here only once, and is valid${until}.`;
   return (
     <OneTimeSecret
       title={isOne ? `Link for ${first?.name ?? ''}` : `Links for ${invited.length} people`}

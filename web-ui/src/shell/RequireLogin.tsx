@@ -1,5 +1,5 @@
 // Shows the sign-in page until a person is signed in, then the requested page.
-import { Navigate, Outlet, useLocation, useMatches } from '@tanstack/react-router';
+import { Navigate, Outlet, rootRouteId, useLocation, useMatches } from '@tanstack/react-router';
 import { lazy, Suspense } from 'react';
 import { useLogin } from '../auth/login';
 import { Loading } from '../ui/QueryResult';
@@ -31,5 +31,7 @@ export function RequireLogin() {
   if (!isAccountPage(pathname) && !hasOwnFrame(pathname) && isMember !== isPortalPage(pathname)) {
     return <Navigate to={isMember ? '/portal' : '/'} replace />;
   }
+  // Until the account's first page has loaded, the previous one would make calls that the account may not make.
+  if (shown !== rootRouteId && !isAccountPage(shown) && isMember !== isPortalPage(shown)) return <Loading />;
   return <Shell account={login.account} />;
 }

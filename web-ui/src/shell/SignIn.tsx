@@ -1,4 +1,4 @@
-import { Anchor, Button, Checkbox, PasswordInput, Stack, Text, TextInput } from '@mantine/core';
+import { Anchor, Button, Checkbox, Divider, PasswordInput, Stack, Text, TextInput } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link, useLocation } from '@tanstack/react-router';
 import { useState } from 'react';
@@ -113,6 +113,20 @@ export function ByPassword() {
   const { busy, error, submit } = useSignedOutForm(() =>
     signInByPassword(email.trim(), password, code.trim() || undefined),
   );
+  // Mails link to the portal, and most of their readers have no password.
+  const leadsWithLink = isPortalPage(useLocation().pathname) && links.data?.by_mail;
+  const byLink = links.data?.by_mail && (
+    <LinkRequest
+      key={email}
+      path="/api/v1/sign-in/link"
+      email={email.trim()}
+      label="Mail me a sign-in link"
+      isPrimary={leadsWithLink}
+    >
+      If <b>{email.trim()}</b> has bought {links.data.all_customers ? 'from us' : 'in this shop'}, or has a customer
+      account, we are sending it a link. If you joined by invitation, it may ask you for a new password.
+    </LinkRequest>
+  );
   return (
     <form onSubmit={submit}>
       <Stack gap="sm">
@@ -126,6 +140,8 @@ export function ByPassword() {
           value={email}
           onChange={(event) => setEmail(event.currentTarget.value)}
         />
+        {leadsWithLink && byLink}
+        {leadsWithLink && <Divider label="or with a password" />}
         <PasswordInput
           label="Password"
           autoComplete="current-password"
@@ -136,16 +152,10 @@ export function ByPassword() {
         />
         <ForgottenPassword email={email.trim()} />
         <OneTimeCode error={error} value={code} onChange={setCode} />
-        <Button type="submit" size="sm" fullWidth mt="xs" loading={busy}>
+        <Button type="submit" variant={leadsWithLink ? 'default' : 'filled'} size="sm" fullWidth mt="xs" loading={busy}>
           Sign in
         </Button>
-        {links.data?.by_mail && (
-          <LinkRequest key={email} path="/api/v1/sign-in/link" email={email.trim()} label="Mail me a sign-in link">
-            If <b>{email.trim()}</b> has bought {links.data.all_customers ? 'from us' : 'in this shop'}, or has a
-            confirmed account, we are sending it a link that works for 15 minutes. If none arrives, use your password or
-            your invitation, or contact us.
-          </LinkRequest>
-        )}
+        {!leadsWithLink && byLink}
       </Stack>
     </form>
   );

@@ -46,8 +46,7 @@ export function usePages(): readonly NavigationItem[] {
       isAdmin &&
       (hasOtherOrders ||
         (Boolean(offers || bought || orders.length) && (isTeam || licenses.some(({ billing }) => billing)))),
-    '/portal/team': isTeam,
-    '/portal/messages': isTeam,
+    '/portal/messages': isTeam && isAdmin,
   };
   const all: readonly NavigationItem[] = customer === undefined ? CONSOLE_PAGES : PORTAL_PAGES;
   const hidden = all.flatMap(({ to }) => (isShown[to] === false ? to : [])).join();

@@ -1,10 +1,13 @@
 import { Anchor } from '@mantine/core';
 import { Problem, UNREACHABLE } from '../api/client';
+import { useAccount } from '../auth/login';
 import { Callout } from './Callout';
 import { ShortId } from './CopyIcon';
 
 export function ErrorMessage({ error, again }: { error: Error; again?: () => void }) {
   const problem = error instanceof Problem ? error : null;
+  const account = useAccount();
+  const isStaff = account !== null && account.customer === undefined;
   // These messages are written for buyers, so they are shown without additions.
   if (problem?.code === 'STRIPE_REFUSED') {
     return (
@@ -13,10 +16,13 @@ export function ErrorMessage({ error, again }: { error: Error; again?: () => voi
       </Callout>
     );
   }
+  // A refusal explains itself, so only staff see its code. Everybody needs the code of a failure to report it.
+  // Without an answer there is no code.
+  const showsCode = problem && problem !== UNREACHABLE && (isStaff || problem.status >= 500);
   return (
     <Callout
       tone={problem?.isTemporary ? 'warn' : 'bad'}
-      title={problem ? titleOf(problem) : 'This page has an error'}
+      title={problem ? (TITLES[problem.code] ?? (showsCode ? titleOf(problem) : undefined)) : 'This page has an error'}
       alert
     >
       {problem?.fields.length ? (
@@ -30,16 +36,17 @@ export function ErrorMessage({ error, again }: { error: Error; again?: () => voi
       ) : (
         <div>{(problem && DETAILS[problem.code]) ?? error.message}</div>
       )}
-      <div className="row">
-        {/* Without an answer there is no code to look up or to report. */}
-        {problem && problem !== UNREACHABLE && <span className="mono">{problem.code}</span>}
-        {problem?.requestId && <ShortId value={problem.requestId} what="request id" />}
-        {again && (
-          <Anchor component="button" type="button" size="sm" c="inherit" td="underline" onClick={again}>
-            Try again
-          </Anchor>
-        )}
-      </div>
+      {(showsCode || again) && (
+        <div className="row">
+          {showsCode && <span className="mono">{problem.code}</span>}
+          {showsCode && problem.requestId && <ShortId value={problem.requestId} what="request id" />}
+          {again && (
+            <Anchor component="button" type="button" size="sm" c="inherit" td="underline" onClick={again}>
+              Try again
+            </Anchor>
+          )}
+        </div>
+      )}
     </Callout>
   );
 }
@@ -64,8 +71,6 @@ const TITLES: { [code: string]: string } = {
 };
 
 function titleOf(problem: Problem): string {
-  const title = TITLES[problem.code];
-  if (title) return title;
   const words = problem.code.toLowerCase().replaceAll('_', ' ');
   return words[0]?.toUpperCase() + words.slice(1);
 }

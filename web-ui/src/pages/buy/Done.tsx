@@ -40,13 +40,9 @@ function Purchase({ id }: { id: string }) {
   }
   return (
     <ShopLayout title="Your order" narrow>
-      <QueryResult query={purchase}>
-        {(data) => (
-          <Unfinished purchase={data}>
-            your order will be under <Link to="/portal/billing">Billing</Link>
-          </Unfinished>
-        )}
-      </QueryResult>
+      <Unfinished query={purchase}>
+        your order will be under <Link to="/portal/billing">Billing</Link>
+      </Unfinished>
     </ShopLayout>
   );
 }
@@ -101,7 +97,7 @@ function Ready({ id, mailed, known }: { id: string; mailed?: boolean; known?: st
           {canShow === false && 'Keep using the key that you already have.'}
           {canShow && (
             <>
-              {mailed && license && `It was sent to ${to} too. `}Until you replace it, you can see it again on{' '}
+              {mailed && license && `We are also mailing it to ${to}. `}Until you replace it, you can see it again on{' '}
               <Link to="/portal/licenses/$id" params={{ id }}>
                 the page of your license
               </Link>

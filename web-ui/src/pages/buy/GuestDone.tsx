@@ -10,7 +10,7 @@ import { useSave } from '../../api/useSave';
 import { useFieldErrors } from '../../forms/useFieldErrors';
 import { FormDialog } from '../../ui/FormDialog';
 import { Panel } from '../../ui/PageLayout';
-import { EmptyState, QueryResult } from '../../ui/QueryResult';
+import { EmptyState } from '../../ui/QueryResult';
 import { ShopLayout } from './ShopLayout';
 import { UNTIL_COMPLETE, Unfinished } from './Unfinished';
 
@@ -36,8 +36,8 @@ export function GuestDone({ id }: { id: string }) {
           </Stack>
         </Panel>
         <Text size="sm" ta="center" style={{ overflowWrap: 'anywhere' }}>
-          {mailed ? `The key was sent to ${email} too.` : 'Keep the key: this page shows it for a day.'} To see it
-          again, or your receipt,{' '}
+          Keep the key: this page shows it for a day. {mailed && `We are also mailing it to ${email}. `}To see it again,
+          or your receipt,{' '}
           <Link to="/portal/licenses/$id" params={{ id: license.id }}>
             sign in
           </Link>{' '}
@@ -56,14 +56,13 @@ export function GuestDone({ id }: { id: string }) {
     <ShopLayout title="Your order" narrow>
       {isElsewhere ? (
         <Panel>
-          <EmptyState title="Your key is in your mail" action={<Link to="/portal">Sign in with a mailed link</Link>}>
-            This page shows it for one day, and only in the browser in which you began the purchase.
+          <EmptyState title="Your key is not shown here" action={<Link to="/portal">Sign in with a mailed link</Link>}>
+            This page shows it for one day, and only in the browser in which you began the purchase. If you have paid,
+            we also mail it to you.
           </EmptyState>
         </Panel>
       ) : (
-        <QueryResult query={purchase}>
-          {(data) => <Unfinished purchase={data}>we mail you the key</Unfinished>}
-        </QueryResult>
+        <Unfinished query={purchase}>we mail you the key</Unfinished>
       )}
     </ShopLayout>
   );
@@ -75,7 +74,8 @@ function AddressForm({ id, email, onClose }: { id: string; email: string; onClos
   const save = useSave({
     send: (body: typeof form.values) =>
       api.PUT('/api/v1/shop/purchases/{id}/email', { params: { path: { id } }, body }),
-    successMessage: ({ email }) => `The key is being mailed to ${email}.`,
+    successMessage: ({ email, mailed }) =>
+      mailed ? `The key is being mailed to ${email}.` : `Your address is now ${email}.`,
     onDone: (purchase) => {
       client.setQueryData(['guest-purchase', id], purchase);
       onClose();

@@ -7,6 +7,7 @@ import { billing } from '../../api/billing';
 import { api } from '../../api/client';
 import { useSave } from '../../api/useSave';
 import { useFieldErrors } from '../../forms/useFieldErrors';
+import { CheckInbox } from '../../shell/CheckInbox';
 import { ByPassword } from '../../shell/SignIn';
 import { here, ProviderButtons, SignInErrorNote, SignInProviders } from '../../shell/SignInProviders';
 import { Callout } from '../../ui/Callout';
@@ -59,11 +60,9 @@ function ByMail() {
   if (request.isSuccess) {
     return (
       <Stack gap="sm">
-        <Callout title="Check your inbox" alert>
-          <div>
-            We sent a link to <b>{request.variables}</b>. Open it within 24 hours to continue with this order.
-          </div>
-        </Callout>
+        <CheckInbox>
+          We are sending a link to <b>{request.variables}</b>. Open it within 24 hours to continue with this order.
+        </CheckInbox>
         <Button variant="default" size="sm" onClick={request.reset}>
           Change the address or send again
         </Button>

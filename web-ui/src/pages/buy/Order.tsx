@@ -196,7 +196,7 @@ function Existing({ chosen }: { chosen: Chosen }) {
         const separate = old ? 'This order does not change that license.' : 'This order is for a separate license.';
         return (
           <>
-            {all.some(({ sold }) => sold.subscription && !sold.can_buy) && (
+            {all.some(({ sold }) => sold.subscription && sold.subscription.state !== 'ended' && !sold.can_buy) && (
               <Callout tone="warn" title={`You already subscribe to ${chosen.offer.product_name}`}>
                 <div>
                   {separate} To change seats or plan instead, go to <Link to="/portal/billing">Billing</Link>.

@@ -1,12 +1,15 @@
-// A purchase whose payment has not arrived.
+// A purchase that is not complete.
 import { Loader } from '@mantine/core';
+import type { UseQueryResult } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { Problem, type Schemas } from '../../api/client';
+import { supportLink, useBranding } from '../../shell/branding';
+import { Callout } from '../../ui/Callout';
 import { Panel } from '../../ui/PageLayout';
-import { EmptyState } from '../../ui/QueryResult';
+import { EmptyState, QueryResult } from '../../ui/QueryResult';
 
-type Purchase = Pick<Schemas['Purchase'], 'status' | 'checkout_url'>;
+type Purchase = Pick<Schemas['Purchase'], 'status' | 'checkout_url' | 'needs_vendor'>;
 
 interface Asked {
   state: { data?: Purchase; error: Error | null; dataUpdateCount: number; errorUpdateCount: number };
@@ -24,10 +27,35 @@ export const UNTIL_COMPLETE = {
 };
 
 /** The children say where the buyer finds the result later. */
-export function Unfinished({ purchase, children }: { purchase: Purchase; children: ReactNode }) {
+export function Unfinished({ query, children }: { query: UseQueryResult<Purchase>; children: ReactNode }) {
+  const error = query.error ?? query.failureReason;
+  return (
+    <>
+      {error instanceof Problem && error.isTemporary && (
+        <Callout title="We cannot check your order right now">
+          <div>
+            If you have paid, your payment is safe. Do not pay again. This page keeps trying, or you can close it:{' '}
+            {children}.
+          </div>
+        </Callout>
+      )}
+      <QueryResult query={query}>{(purchase) => <Status purchase={purchase}>{children}</Status>}</QueryResult>
+    </>
+  );
+}
+
+function Status({ purchase, children }: { purchase: Purchase; children: ReactNode }) {
+  const { name, support } = useBranding();
   return (
     <Panel>
-      {purchase.status === 'pending' ? (
+      {purchase.needs_vendor ? (
+        <EmptyState
+          title="We could not deliver your order"
+          action={support && <a href={supportLink(support)}>Contact {name}</a>}
+        >
+          We have received it, and our staff have an alert about it. Do not pay again.
+        </EmptyState>
+      ) : purchase.status === 'pending' ? (
         <EmptyState title="Waiting for the payment to be confirmed" action={<Loader size="sm" />}>
           A card takes seconds; a bank debit can take days. You can close this page: {children}.
         </EmptyState>

@@ -50,6 +50,7 @@ import { useDialog } from '../../ui/useDialog';
 import { SharedStatistics } from '../../usage/SharedStatistics';
 import { EndedUpdates } from './EndedUpdates';
 import { OtherPurchases } from './OtherPurchases';
+import { UsedUpMeters } from './UsedUpMeters';
 
 const BACK = { to: '/portal', name: 'My licenses' } as const;
 
@@ -155,6 +156,7 @@ function Shown({ license }: { license: License }) {
           )}
         </Callout>
       )}
+      {!why && <UsedUpMeters license={license} isAdmin={isAdmin} />}
       {!why && <EndedUpdates license={license} isAdmin={isAdmin} />}
       {license.status !== 'revoked' && (
         <Panel title="Get started">
