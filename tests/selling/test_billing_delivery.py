@@ -10,10 +10,11 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 from pathlib import Path
 
+import pytest
 from usher_kit import WITHIN, Node, command, until
 
 from .servers import OneNode, ThreeNodes, Usher, one_node
-from .stand_in import Refused, Stripe, sign
+from .stand_in import DAY, Refused, Stripe, sign
 from .stand_in.server import Request
 from .vendor import Vendor, acquire
 
@@ -112,6 +113,28 @@ def test_slow_stripe_answer_does_not_overwrite_newer_data(vendor: Vendor, stripe
         overtaken.set()
         slow.result()
     assert sale.outcome() == ("paused", "LICENSE_SUSPENDED")
+
+
+@pytest.mark.parametrize(("way", "outcome"), [("dispute", "LICENSE_REVOKED"), ("refund", "granted")])
+def test_money_that_is_returned_during_a_fetch_is_judged_with_the_renewal_before_it(
+    usher: OneNode, stripe: Stripe, way: str, outcome: str
+) -> None:
+    sale = Vendor(usher, stripe, on_refund="revoke").buy()
+    sale.vendor.settle()
+    charge = stripe.last_charge(sale.subscription)
+
+    def renew_and_return(request: Request) -> None:
+        if request.path == "/v1/invoices":
+            stripe.after = lambda _: None
+            stripe.advance(40 * DAY)
+            if way == "dispute":
+                stripe.close_dispute(stripe.open_dispute(charge), won=False)
+            else:
+                stripe.call("POST", "/v1/refunds", {"charge": charge})
+
+    stripe.after = renew_and_return
+    sale.at_stripe("POST")
+    assert (sale.outcome()[1], sale.end() >= sale.period_end() > stripe.store.now) == (outcome, True)
 
 
 def test_billing_jobs_wait_while_stripe_fails_and_show_the_error(vendor: Vendor, stripe: Stripe) -> None:

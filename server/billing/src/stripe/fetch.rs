@@ -229,6 +229,12 @@ impl Stripe {
     /// Fetches a subscription's invoices, with their refunds and disputes.
     pub(crate) async fn books(&self, subscription: &Subscription) -> Result<Books, StripeError> {
         let mut invoices = self.invoices(&subscription.id).await?;
+        let contested = self.contested(&subscription.customer, &invoices).await?;
+        // Returning the last payment ends a subscription permanently. The list that shows which payment is the last must
+        // therefore not be older than the return.
+        if contested.values().any(|it| it.refunded > 0 || it.lost > 0) {
+            invoices = self.invoices(&subscription.id).await?;
+        }
         for invoice in &mut invoices {
             self.complete_lines(invoice).await?;
         }
@@ -236,7 +242,7 @@ impl Stripe {
         let last_end = ends.map(|line| line.period.end.at()).max();
         let has_ended_early = subscription.ended_at.is_some_and(|end| Some(end.at()) < last_end);
         Ok(Books {
-            contested: self.contested(&subscription.customer, &invoices).await?,
+            contested,
             pending: if has_ended_early {
                 self.pending(subscription).await?
             } else {
