@@ -1,6 +1,6 @@
 //! E-mail addresses in the formats of mail programs and lists.
 
-use super::characters::{one_line, unquoted, without_prefix};
+use super::characters::{is_break, one_line, unquoted, without_prefix};
 
 /// An e-mail address without its surroundings: white space, `mailto:`, a name before `<ann@example.com>`, the comma of
 /// a list, a full stop. The address is not validated.
@@ -13,7 +13,8 @@ pub fn email(text: &str) -> String {
 }
 
 fn without_one_layer(text: &str) -> String {
-    let line = one_line(text);
+    // A line break or a tab separates an address from its neighbour. Dropping it would make another address.
+    let line = one_line(&text.replace(is_break, " "));
     let tidy = unquoted(&line).trim_end_matches([',', ';', '.', ' ']);
     let inner = tidy.strip_suffix('>').and_then(|named| named.rsplit_once('<'));
     let address = inner.map_or(tidy, |(_, address)| address);

@@ -134,6 +134,8 @@ mod tests {
             ("ann", "it has no @;"),
             ("ann@exa mple.com", "it contains a space;"),
             ("ann@example.com, bob@example.com", "it contains more than one address;"),
+            ("Ann\tann@example.com", "it contains a space;"),
+            ("ann@example.com\nBob", "it contains a space;"),
             ("ann@", "it is incomplete"),
         ] {
             assert!(read(text).unwrap_err().starts_with(wrong), "{text}");
