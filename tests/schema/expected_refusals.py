@@ -7,6 +7,7 @@ accepted, or answered with 404, 409 or 410.
 from __future__ import annotations
 
 import fnmatch
+import itertools
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -37,6 +38,9 @@ NO_PLAN = "^there is no plan|^there is no product|^the product .* has no plan|^s
 # Matches the errors for a `file` that is random text, or that came from one of this cluster's own answers.
 NO_SITE_FILE = "not the .* file|^the (request|usage report) |^certificate |own request|different kind of artefact"
 
+# A preview refuses what the previewed calls refuse.
+PREVIEWED = {"preview_license_change": ("change_license", "extend_license", "set_extra_seats")}
+
 EXPECTED = [
     # A schema cannot say which ids exist.
     Expected("unknown id", "create_plan", "product", "^no product has this id"),
@@ -48,6 +52,9 @@ EXPECTED = [
     Expected("unknown id", "create_batch", "customer", "^no customer has this id"),
     *(Expected("unknown id", call, "plan", NO_PLAN) for call in ("create_batch", "state_sale")),
     *(Expected("unknown meter", call, "meter", "") for call in ("set_allowance", "add_top_up", "lower_use")),
+    Expected("unknown meter", "state_top_up", "meter", "^the license must have this meter"),
+    Expected("unknown meter", "extend_license", "new_period", "^the license has no meter"),
+    Expected("unknown id", "free_site_license", "license", "^no license has this id"),
     *(Expected("no seat or two", call, "session_id", "^give either") for call in ("open_hold", "read_balance")),
     Expected("does not match the plan", "*_plan", "meters*", ""),
     Expected("unknown key", "start_redemption", "license_key", "^this key cannot be redeemed"),
@@ -61,11 +68,13 @@ EXPECTED = [
     Expected("does not match the scope", "create_token", "shop", ""),
     Expected("needs a person", "list_tokens", "new_role", "^only with stops_with"),
     Expected("does not match `ended`", "state_sale", "*", "^missing; only a statement"),
-    Expected("no name of a shop or sale", "state_sale", "*", "^expected 1 to (16 of|100 visible)|not valid UTF-8"),
+    Expected("does not match the end", "state_sale", "*", "^missing; `paid_|^it is after|can(not)? renew$"),
+    Expected("does not match the paid time", "state_sale", "paid_for", "^less than that is paid"),
+    Expected("stated before", "state_top_up", "amount", "^this reference was stated with"),
     Expected("does not match the plan", "state_sale", "plan", "^a trial cannot be sold"),
     Expected("does not match the plan", "change_license", "redeemable", "^not for a trial"),
     Expected("archived", "create_*", "plan", "^this plan is archived"),
-    Expected("in the future", "state_sale", "as_of", "^it is in the future"),
+    Expected("in the future", "state_sale", "*", "^it is in the future"),
     Expected("after the last key", "*_batch*", "from", "^expected 0 to"),
     Expected("only the person can set it up", "change_person", "totp", "^only the person themselves"),
     Expected("ends before it starts", "*_license", "expires_at", "^give a date after starts_at"),
@@ -85,13 +94,17 @@ EXPECTED = [
     Expected("does not match the seat", "*_plan", "*", "^only activations have|^activations (work offline|count)"),
     Expected("no endless certificate", "*_plan", "offline_for_seconds", "only with an endless certificate"),
     Expected("the plan has licenses", "change_plan", "seat", "its kind of seat cannot change"),
+    Expected("does not match another setting", "change_plan", "*", "^it does not fit the plan's"),
     Expected("does not match the time offline", "*_plan", "*_seconds", "a machine (that )?runs offline"),
     Expected("does not match the plan", "*_license", "*_seconds", "^each machine's trial ends"),
     Expected("does not match the dates", "*_license", "term_seconds", "^give a term or an end|`term_from` needs"),
     Expected("not confirmed", "*", "confirm_large_entitlements", "^the entitlements of"),
     Expected("contradicts itself", "*", "remove_entitlements", "is both set and removed"),
     Expected("one of two", "extend_license", "*", "^missing; give a date|^give this or"),
-    Expected("no duration", "extend_license", "by", "^it is not a duration|^it has no clear unit"),
+    Expected("not one change", "preview_license_change", "body", "^give exactly one change"),
+    Expected("needs a unit", "*", "step", "^only with `unit`"),
+    Expected("invalid period", "report_site_usage", "*", "^expected a past time|^this site keeps its history only"),
+    Expected("no duration", "extend_license", "by", "^it is not a duration|^it has no clear unit|a later end$"),
     Expected("no end", "extend_license", "by", "give it an end date$"),
     Expected("unknown name", "set_time_zone", "time_zone", "^no time zone has this name"),
     Expected("one of two", "deactivate_machine", "activation", "^give either this or"),
@@ -149,8 +162,9 @@ EXPECTED = [
     Expected("too short without white space", "*", "*", "^it contains (a tab|a line break|an invisible character)"),
     Expected("too short without white space", "*", "password", "^expected [0-9]+ to 128 characters"),
     Expected("too short without white space", "*", "key_prefix", "^it has 1 characters"),
-    Expected("too short without white space", "*", "email", "^it is incomplete or contains an invalid character"),
     Expected("too short without white space", "*", "*entitlements.*", "^invalid length"),
+    # An address is checked in its canonical form, and without the invisible characters that a pattern cannot list.
+    Expected("no address once normalised", "*", "*", "^it (is incomplete|is too long|contains more than).*one address"),
     # A schema cannot describe the keys that exist, or the contents of a table.
     Expected("no key", "list_licenses", "License-Key", "copy it again|is empty"),
     Expected("no key", "*", "license_key", "check digits|copy it again|is empty"),
@@ -195,5 +209,7 @@ EXPECTED = [
 
 def expected(operation: str, problem: dict[str, Any]) -> Iterator[Expected]:
     """The expected refusals that match this problem."""
-    errors = problem.get("errors", [])
-    return (row for error in errors for row in EXPECTED if row.matches(operation, error))
+    refusals = [(operation, error) for error in problem.get("errors", [])]
+    for error, call in itertools.product(problem.get("errors", []), PREVIEWED.get(operation, ())):
+        refusals.append((call, error | {"field": re.sub(r"^(update|extend|extra_seats)\.", "", error["field"])}))
+    return (row for call, error in refusals for row in EXPECTED if row.matches(call, error))

@@ -10,14 +10,17 @@ import re
 from pathlib import Path
 from typing import Any
 
+import jsonschema_rs
 import schemathesis
 
 from .expected_refusals import expected
+from .tolerated import as_read
 
 FACTS = json.loads(Path(os.environ["SCHEMA_FACTS"]).read_text(encoding="utf-8"))
 EXCUSED = Path(os.environ["SCHEMA_EXCUSED"])
 
 UNKNOWN_NODE = 999_999
+BODY_BYTES_MAX = 64 * 1024
 NO_TOKEN = "tok_0000000000000000"
 IDS = {"plan": "pln_", "product": "prd_", "customer": "cus_"}
 LICENSE_KEY = re.compile(r"[A-Z][A-Z0-9]{1,15}(-[0-9A-HJKMNP-TV-Z]{5}){6}")
@@ -88,12 +91,32 @@ def whole(value: Any) -> Any:
 
 @schemathesis.hook
 def filter_failure(context: Any, failure: Any, case: schemathesis.Case, response: schemathesis.Response) -> bool:
-    """Ignores an expected refusal of a request that is valid by its schema, and counts it."""
-    if type(failure).__name__ != "RejectedPositiveData" or response.status_code != 400:
-        return True
-    row = next(expected(operation_of(case), response.json()), None)
-    if row is None:
+    """Ignores a difference between the server and its schemas that a schema cannot express, and counts it."""
+    kind, why = type(failure).__name__, None
+    if kind == "AcceptedNegativeData" and is_valid_as_read(case):
+        why = "* body: none, because it is valid as the server reads it"
+    elif kind == "RejectedPositiveData" and response.status_code == 413 and is_above_limit(response):
+        why = "* body: above the call's limit of bytes"
+    elif kind == "RejectedPositiveData" and response.status_code == 400:
+        row = next(expected(operation_of(case), response.json()), None)
+        why = f"{row.operations} {row.field}: {row.why}" if row else None
+    if why is None:
         return True
     with EXCUSED.open("a", encoding="utf-8") as excused:
-        excused.write(f"{row.operations} {row.field}: {row.why}\n")
+        excused.write(f"{why}\n")
     return False
+
+
+def is_above_limit(response: schemathesis.Response) -> bool:
+    """Whether the body is larger than the limit that the refusal names. No call has less than the usual limit."""
+    limit = re.search(r"the limit of (\d+) bytes", response.json()["detail"])
+    return limit is not None and BODY_BYTES_MAX <= int(limit[1]) < int(response.request.headers["Content-Length"])
+
+
+def is_valid_as_read(case: schemathesis.Case) -> bool:
+    """Whether only the body is invalid, and only in what the server removes or ignores."""
+    parts = case.meta.components.items() if case.meta else ()
+    if [place.name for place, part in parts if part.mode.is_negative] != ["BODY"] or not isinstance(case.body, dict):
+        return False
+    read = as_read(operation_of(case), case.body)
+    return read != case.body and bool(jsonschema_rs.is_valid(case.operation.body[0].validation_schema, read))

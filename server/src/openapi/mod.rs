@@ -90,8 +90,8 @@ const TAGS: &[(&str, &str)] = &[
 ];
 
 const DESCRIPTION: &str = "JSON over HTTPS. Every node serves every call. Unknown members and parameters are rejected, \
-                           and the error names them. Request bodies can have up to 64 KiB (heartbeat batches: 1 MiB, \
-                           imports: 24 MiB). \
+                           and the error names them. Request bodies can have up to 64 KiB, even if their schema allows \
+                           more. Calls that take a file, rules or a batch have a higher limit. \
                            Times are RFC 3339 timestamps from 1970 to 9999-12-29: requests can use any offset, \
                            responses are in UTC. Integers are written without a decimal point and without an \
                            exponent.\n\nErrors are RFC 9457 problem documents. Match on `code`, which is permanent; \

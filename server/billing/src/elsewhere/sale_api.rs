@@ -235,8 +235,8 @@ pub(crate) struct OutsideSale {
 #[utoipa::path(
     put, path = "/sales/{shop}/{id}", tag = "billing", request_body = SaleStatement,
     params(
-        ("shop" = String, Path, description = "Your name for the shop: 1 to 16 of a-z 0-9 and -."),
-        ("id" = String, Path, description = "The shop's id of the order or subscription: up to 100 visible ASCII characters."),
+        ("shop" = String, Path, pattern = "^[a-z0-9-]{1,16}$", description = "Your name for the shop: 1 to 16 of a-z 0-9 and -."),
+        ("id" = String, Path, pattern = "^[!-~]{1,100}$", description = "The shop's id of the order or subscription: up to 100 visible ASCII characters."),
     ),
     responses((status = 200, description = "The sale.", body = OutsideSale)),
     extensions(("x-errors" = json!(["ALREADY_EXISTS", "CONFLICT"]))),

@@ -18,7 +18,7 @@ use usher_api::http::meter::{Amount, MeterName};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::resource::Resource;
-use usher_api::http::text::Reference;
+use usher_api::http::text::OrderNumber;
 use usher_node::documents::{self, Document, Transaction, id_of};
 use utoipa::ToSchema;
 
@@ -35,7 +35,7 @@ const STEPS_MAX: usize = 6;
 #[serde(deny_unknown_fields)]
 pub(crate) struct TopUpStatement {
     /// The shop's id of the top-up's order. The same reference again adds nothing.
-    reference: Reference,
+    reference: OrderNumber,
     meter: MeterName,
     amount: Amount,
     /// Removes what is left of the top-up, as after a refund. That is final, also if the purchase arrives later.
@@ -111,8 +111,8 @@ fn ended_id(license: id::LicenseId, meter: &str, reference: &str) -> id::Documen
 #[utoipa::path(
     post, path = "/sales/{shop}/{id}/top-ups", tag = "billing", request_body = TopUpStatement,
     params(
-        ("shop" = String, Path, description = "Your name for the shop."),
-        ("id" = String, Path, description = "The shop's id of the sale whose license gets the top-up."),
+        ("shop" = String, Path, pattern = "^[a-z0-9-]{1,16}$", description = "Your name for the shop."),
+        ("id" = String, Path, pattern = "^[!-~]{1,100}$", description = "The shop's id of the sale whose license gets the top-up."),
     ),
     responses((status = 200, description = "The top-up.", body = OutsideTopUp)),
     extensions(("x-errors" = json!(["LICENSE_NOT_FOUND", "CONFLICT"]))),
