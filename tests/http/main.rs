@@ -34,6 +34,7 @@ mod identity_services;
 mod import;
 mod import_doubts;
 mod import_meanings;
+mod import_memberships;
 mod index_work;
 mod indexes;
 mod kinds;

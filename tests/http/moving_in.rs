@@ -16,7 +16,7 @@ pub(crate) async fn start() -> (TestServer, String) {
     (server, license)
 }
 
-async fn preview(server: &TestServer, table: &str, mut options: Value) -> Value {
+pub(crate) async fn preview(server: &TestServer, table: &str, mut options: Value) -> Value {
     options["file"] = STANDARD.encode(table).into();
     server.post("/imports/preview", options).await.expect(200)
 }

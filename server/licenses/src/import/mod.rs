@@ -16,6 +16,7 @@ mod findings;
 mod headings;
 mod key;
 mod lists;
+mod memberships;
 mod memory;
 mod new_license;
 mod other_goods;

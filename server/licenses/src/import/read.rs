@@ -19,7 +19,7 @@ use super::report::{ImportOption, ImportPreview};
 use super::request::{CHOICES_MAX, ImportRequest};
 use super::sheet::Sheet;
 use super::wanted::{Context, Wanted};
-use super::{memory, other_goods, values};
+use super::{memberships, memory, other_goods, values};
 
 /// Returns the preview, with complete lists and keys, and the steps. The steps must not be proposed if the preview has
 /// a problem.
@@ -56,6 +56,7 @@ pub(super) fn read(api: &Api, mut request: ImportRequest) -> Result<(ImportPrevi
     };
     other_goods::leave_out(&mut rows, &plans);
     let calendar = Calendar::of(&rows, request.dates.map(Into::into), now, api.time_zone());
+    memberships::keep_latest(&mut rows, &calendar);
     let context = Context {
         api,
         plans: &plans,

@@ -117,6 +117,7 @@ impl Reader {
                 }
                 // An empty cell says nothing in a row that only adds a user to a license.
                 None if !ALLOWING.contains(&&*name) || row.get(Field::User).is_some() => continue,
+                None if name == "licensekeyenabled" && row.get(Field::Key).is_none() => continue,
                 None if self.marked.contains(heading) => false,
                 None => {
                     row.ask_at(*at, [YES_WORKS, NO_BLOCKS]);
@@ -172,7 +173,7 @@ fn of_word(row: Row<'_>, word: &str) -> Option<Status> {
     })
 }
 
-fn yes_or_no(text: &str) -> Option<bool> {
+pub(super) fn yes_or_no(text: &str) -> Option<bool> {
     match &*letters(text) {
         "" if text.contains(['✓', '✔', '☑', '✅']) => Some(true),
         "" if text.contains(['✗', '✘', '☐', '❌']) => Some(false),

@@ -102,6 +102,10 @@ impl<'a> Reader<'a> {
             status,
             says_active: status == Some(Status::Active),
         };
+        if row.sheet.columns.shop.name == "Gumroad" && terms.is_start_assumed {
+            // Gumroad's days are in UTC, so today's payment can seem to be in the future.
+            terms.starts.take_if(|start| *start > self.calendar.now);
+        }
         terms.first_use_term.take_if(|length| length.ms() == 0);
         self.add_term(row, &mut terms);
         if !row.is_refused() {
