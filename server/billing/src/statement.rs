@@ -21,7 +21,7 @@ pub struct Books {
     pub invoices: Vec<Invoice>,
     /// The payments of the invoices that have a refund or a dispute, by the invoice's id.
     pub contested: BTreeMap<String, Payments>,
-    /// The items that wait for an invoice. They are fetched only if the subscription has ended early.
+    /// The items that wait for an invoice. They are fetched only if the subscription ends early.
     pub pending: Vec<Line>,
 }
 

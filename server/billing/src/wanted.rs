@@ -46,7 +46,7 @@ impl State {
                 "An invoice is open. The license works until the grace period after its due date ends."
             }
             Self::PaymentFailed => "A payment failed or is overdue. The license works until the grace period ends.",
-            Self::Canceling => "The subscription was canceled. The license works until the cancellation takes effect.",
+            Self::Canceling => "The subscription was canceled. The license works for the time that is paid.",
             Self::Paused => "The subscription is paused. The license is suspended until it is resumed.",
             Self::Disputed => {
                 "A payment is disputed. If the bank returns the payment for a period, the subscription ends."
@@ -257,8 +257,14 @@ impl<'a> Returned<'a> {
 
 /// Returns the end of the paid time after partial refunds and credits, and a message for the vendor if the case is
 /// unclear.
-fn after_returns(subscription: &Subscription, bills: &[Bill], paid_until: At) -> (At, Option<&'static str>) {
-    let early_end = subscription.ended_at.map(Time::at).filter(|end| *end < paid_until);
+fn after_returns(
+    subscription: &Subscription,
+    bills: &[Bill],
+    paid_until: At,
+    cancels_at: Option<At>,
+) -> (At, Option<&'static str>) {
+    let end = subscription.ended_at.map(Time::at).or(cancels_at);
+    let early_end = end.filter(|end| *end < paid_until);
     match (Returned::of(bills, paid_until), early_end) {
         (Some(returned), Some(end)) if returned.covers_time_after(end) => (end, None),
         (Some(_), Some(_)) => (
@@ -306,8 +312,9 @@ pub(crate) fn wanted(
         due,
         is_goodwill,
     } = Balance::of(bills, waived_until, policy.on_refund);
+    let cancels_at = subscription.cancels_at(item).filter(|_| !reversed);
     let (paid_until, doubt) = paid_until
-        .map(|until| after_returns(subscription, bills, until))
+        .map(|until| after_returns(subscription, bills, until, cancels_at))
         .unzip();
     let covered_until = paid_until.max(due).max(waived_until);
     let with_grace = covered_until.map(|until| until.after(days(policy.grace_days)));
@@ -329,7 +336,6 @@ pub(crate) fn wanted(
     };
     let is_disputed = bills.iter().any(|bill| bill.payment == Payment::Disputed);
     let suspension = (is_disputed && policy.on_dispute == OnDispute::Suspend).then_some(Block::Disputed);
-    let cancels_at = subscription.cancels_at(item).filter(|_| !reversed);
     let revocation = (policy.on_refund == OnRefund::Revoke).then_some(Block::Refunded);
     let (state, block) = match state {
         _ if reversed => (State::Refunded, revocation.or(suspension)),
@@ -341,10 +347,12 @@ pub(crate) fn wanted(
     let until = if reversed { paid_until } else { until };
     let may_undo = state == State::Active && policy.on_refund != OnRefund::Keep;
     let doubt = doubt.flatten().or(refunded_change(bills, item).filter(|_| may_undo));
+    // A cancellation takes away the grace period, but no time that is paid.
+    let latest = cancels_at.map_or(At::MAX, |at| at.max(paid_until.unwrap_or_default()));
     Some(Wanted {
         state,
         paid_until,
-        usable_until: until.map(|until| until.min(cancels_at.unwrap_or(At::MAX))),
+        usable_until: until.map(|until| until.min(latest)),
         block,
         is_disputed: suspension.is_some(),
         is_goodwill,
