@@ -127,17 +127,6 @@ def test_payment_retry_uses_the_card_saved_in_stripes_portal_and_keeps_it_for_la
     assert sale.seen()["state"] == "active"
 
 
-def test_payment_retry_ignores_a_portal_card_that_is_older_than_the_subscriptions_card(
-    vendor: Vendor, stripe: Stripe
-) -> None:
-    sale = vendor.buy(vendor.admin())
-    stripe.save_card_in_portal(sale.subscription)
-    stripe.advance(DAY)
-    stripe.set_card(sale.subscription, works=False)
-    stripe.advance(32 * DAY)
-    assert sale.post("billing/pay").body["detail"] == "Your card was declined."
-
-
 def test_payment_retry_that_needs_bank_confirmation_links_to_the_invoice(vendor: Vendor, stripe: Stripe) -> None:
     sale = vendor.buy(vendor.admin())
     stripe.set_card(sale.subscription, works=True, needs_confirmation=True)

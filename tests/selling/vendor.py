@@ -84,8 +84,15 @@ class Vendor:
 
     def settle(self) -> None:
         """Waits until usher has worked through all webhooks that were sent."""
-        self.endpoint.drain()
-        until(lambda: self.usher.must("GET", "/billing/settings")["pending"] == 0, "the billing jobs")
+        while True:
+            with self.stripe.lock:
+                events = len(self.stripe.store.all("event"))
+            self.endpoint.drain()
+            until(lambda: self.usher.must("GET", "/billing/settings")["pending"] == 0, "the billing jobs")
+            # A job that changes a subscription causes another event.
+            with self.stripe.lock:
+                if events == len(self.stripe.store.all("event")):
+                    return
 
     def subscriptions(self) -> dict[str, Json]:
         self.settle()

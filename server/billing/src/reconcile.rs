@@ -209,6 +209,7 @@ impl Run {
             }),
             ended_at: subscription.ended_at.map(Time::at),
             by_invoice: subscription.is_by_invoice(),
+            is_managed: subscription.is_managed() && ledger.supports(Feature::Sales),
             period_end: item.map(|item| item.current_period_end.at()),
             cancel_at: item.and_then(|item| subscription.cancels_at(item)),
             failure: before.failure.max(failed.map(|bill| (bill.created, bill.attempts))),

@@ -118,6 +118,9 @@ pub struct Record {
     /// For an early renewal, until its first period is paid: when that payment is due. Stored since cluster version 5.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) first_payment_at: Option<At>,
+    /// Whether Stripe is the seller. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_managed: bool,
     /// The current status and state.
     pub standing: Standing,
     /// The history of `standing`, with the time when each value was first seen, newest first.

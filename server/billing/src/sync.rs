@@ -80,7 +80,18 @@ impl Billing {
                 Some(record) if self.cluster.ledger(|ledger| run.must_cancel(ledger, &record)) => {
                     stripe.cancel(subscription).await?;
                 }
-                Some(record) => return Ok(record),
+                Some(record) => {
+                    // The license is right even if this fails. The next run tries again, at the latest before a renewal.
+                    if record.license.is_some()
+                        && let Err(error) = stripe
+                            .reporting(None)
+                            .move_card(&run.subscription, &*self.entropy)
+                            .await
+                    {
+                        tracing::warn!(%error, subscription, "could not make the last card the customer's default");
+                    }
+                    return Ok(record);
+                }
                 None => {}
             }
         }

@@ -134,7 +134,9 @@ ROUTES = [
     Route("customer", "create", catalog.create_customer, "name email metadata.* test_clock"),
     Route("customer", "delete", catalog.delete),
     Route("credit_note", "create", invoices.credit, "invoice amount credit_amount out_of_band_amount"),
-    Route("customer", "modify", catalog.update_customer, "name email metadata.*"),
+    Route(
+        "customer", "modify", catalog.update_customer, "name email metadata.* invoice_settings.default_payment_method"
+    ),
     Route(
         "invoice",
         "create_preview",
@@ -177,7 +179,8 @@ ROUTES = [
         "modify",
         subscriptions.update,
         f"{CHANGE} payment_behavior cancel_at cancel_at_period_end metadata.* collection_method "
-        "default_payment_method pause_collection pause_collection.behavior",
+        "default_payment_method payment_settings.save_default_payment_method pause_collection "
+        "pause_collection.behavior",
     ),
     Route("subscription", "cancel", subscriptions.cancel, "prorate"),
     Route("subscription", "pause", subscriptions.pause, "bill_for.unused_time_from.type"),

@@ -25,6 +25,7 @@ def create_customer(store: Store, form: Form) -> Json:
 def update_customer(store: Store, customer: Json, form: Form) -> Json:
     customer |= {name: form[name] or None for name in ("name", "email") if name in form}
     customer["metadata"] |= form.below("metadata")
+    customer["invoice_settings"] |= form.below("invoice_settings")
     store.emit("customer.updated", customer)
     return customer
 

@@ -235,6 +235,7 @@ def charge(store: Store, invoice: Json, method: Json | None) -> str:
         customer=invoice["customer"],
         disputed=False,
         payment_intent=invoice.setdefault("_payment_intent", new_id("pi")),
+        payment_method=method and method["id"],
         payment_method_details={"type": method["type"] if method else "card"},
         refunded=False,
         status=status,
@@ -248,6 +249,9 @@ def _received(store: Store, invoice: Json, charge: Json) -> None:
     payment = {"type": "payment_intent", "payment_intent": invoice.pop("_payment_intent")}
     store.add("invoice_payment", invoice=invoice["id"], payment=payment, status="paid", amount_paid=charge["amount"])
     invoice["amount_paid"] += charge["amount"]
+    subscription = store.objects[invoice["_subscription"]]
+    if subscription["payment_settings"]["save_default_payment_method"] == "on_subscription":
+        subscription["default_payment_method"] = charge["payment_method"]
     _paid(store, invoice)
 
 

@@ -12,7 +12,10 @@ TEST_CARDS: dict[str, Behaviour] = {"pm_card_visa": "good", "pm_card_chargeCusto
 
 def add(store: Store, customer: str, behaviour: Behaviour) -> Json:
     kind = "sepa_debit" if behaviour == "debit" else "card"
-    return store.add("payment_method", customer=store.get("customer", customer)["id"], type=kind, _behaviour=behaviour)
+    # The clock stands still between a test's steps, but a person needs time to enter a card.
+    created = max([store.now, *(each["created"] + 1 for each in store.all("payment_method", customer=customer))])
+    owner = store.get("customer", customer)["id"]
+    return store.add("payment_method", created=created, customer=owner, type=kind, _behaviour=behaviour)
 
 
 def attach(store: Store, card: str, form: Form) -> Json:
@@ -28,6 +31,7 @@ def save_in_portal(store: Store, customer: Json, behaviour: Behaviour) -> None:
 
 
 def of_subscription(store: Store, subscription: Json) -> Json | None:
+    """The order is that of docs.stripe.com/billing/revenue-recovery/smart-retries, without legacy sources."""
     customer = store.get("customer", subscription["customer"])
     id = subscription["default_payment_method"] or customer["invoice_settings"]["default_payment_method"]
     return store.get("payment_method", id) if id else None

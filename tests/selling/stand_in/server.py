@@ -119,19 +119,24 @@ class Stripe:
             payments.settle_debit(self.store, self.store.get("checkout.session", session), succeeds)
 
     def set_card(self, subscription: str, works: bool, needs_confirmation: bool = False) -> None:
-        """Replaces the subscription's own card."""
+        """Changes how the bank answers for the card that pays a subscription. Adds a card if there is none."""
         behaviour: payment_methods.Behaviour = "good" if works else "declined"
         with self.lock:
             found = self.store.get("subscription", subscription)
-            card = payment_methods.add(
-                self.store, found["customer"], "needs_confirmation" if needs_confirmation else behaviour
-            )
-            found["default_payment_method"] = card["id"]
+            if not (card := payment_methods.of_subscription(self.store, found)):
+                card = payment_methods.add(self.store, found["customer"], behaviour)
+                found["default_payment_method"] = card["id"]
+            card["_behaviour"] = "needs_confirmation" if needs_confirmation else behaviour
 
-    def save_card_in_portal(self, subscription: str) -> None:
+    def save_card_in_portal(self, subscription: str, behaviour: payment_methods.Behaviour = "good") -> None:
         with self.lock:
             customer = self.store.get("customer", self.store.get("subscription", subscription)["customer"])
-            payment_methods.save_in_portal(self.store, customer, "good")
+            payment_methods.save_in_portal(self.store, customer, behaviour)
+
+    def pay_on_invoice_page(self, subscription: str) -> None:
+        """Pays the newest invoice with a new card."""
+        with self.lock:
+            pages.render(self.store, f"/invoice/{self._latest_invoice(subscription)['id']}", Form(card=pages.GOOD_CARD))
 
     def settle_debit(self, subscription: str, succeeds: bool) -> None:
         with self.lock:

@@ -43,6 +43,7 @@ def create(store: Store, form: Form) -> Json:
         discounts=[],
         managed_payments=None,
         metadata=form.below("metadata"),
+        payment_settings={"save_default_payment_method": "off"},
         status="trialing" if trial_end else "active" if by_invoice or by_debit or is_migrated else "incomplete",
         trial_end=trial_end,
     )
@@ -98,7 +99,10 @@ def update(store: Store, subscription: Json, form: Form) -> Json:
             raise Refused(f"{name} cannot be updated for a subscription with Managed Payments.", param=name)
     if form.below("items"):
         _change_item(store, subscription, form)
-    subscription |= {name: form[name] for name in ("collection_method", "default_payment_method") if name in form}
+    subscription |= {
+        name: form[name] or None for name in ("collection_method", "default_payment_method") if name in form
+    }
+    subscription["payment_settings"] |= form.below("payment_settings")
     if "pause_collection" in form or "pause_collection.behavior" in form:
         form.choice("pause_collection.behavior", "void")
         subscription["pause_collection"] = form.below("pause_collection") or None
@@ -109,10 +113,13 @@ def update(store: Store, subscription: Json, form: Form) -> Json:
         at_end = form.flag("cancel_at_period_end")
         given = form.number("cancel_at") if form.get("cancel_at") else None
         at = item_of(subscription)["current_period_end"] if at_end else given
+        if given and given < item_of(subscription)["current_period_end"] and _proration_behavior(form) != "none":
+            _credit_unused_time(store, subscription, given)
         # `cancel_at_period_end=false` does not remove a date that the portal has set.
         if at or "cancel_at" in form or subscription["cancel_at_period_end"]:
             subscription |= {"cancel_at": at, "cancel_at_period_end": at_end, "canceled_at": at and store.now}
-    subscription["metadata"] |= form.below("metadata")
+    metadata = subscription["metadata"] | form.below("metadata")
+    subscription["metadata"] = {key: value for key, value in metadata.items() if value}
     store.emit("customer.subscription.updated", subscription)
     return subscription
 
@@ -131,7 +138,7 @@ def preview(store: Store, form: Form) -> Json:
 def cancel(store: Store, subscription: Json, form: Form | None = None) -> Json:
     _require_running(subscription)
     if form and form.flag("prorate"):
-        _credit_unused_time(store, subscription)
+        _credit_unused_time(store, subscription, store.now)
     set_status(store, subscription, "canceled")
     return subscription
 
@@ -144,7 +151,7 @@ def cancel_in_portal(store: Store, subscription: Json) -> None:
 def pause(store: Store, subscription: Json, form: Form) -> Json:
     _require_running(subscription)
     if form.choice("bill_for.unused_time_from.type", "now", "none") == "now":
-        _credit_unused_time(store, subscription)
+        _credit_unused_time(store, subscription, store.now)
     set_status(store, subscription, "paused")
     store.emit("customer.subscription.paused", subscription)
     return subscription
@@ -204,11 +211,9 @@ def _share_after(item: Json, date: int) -> float:
     return float((item["current_period_end"] - date) / (item["current_period_end"] - item["current_period_start"]))
 
 
-def _credit_unused_time(store: Store, subscription: Json) -> None:
+def _credit_unused_time(store: Store, subscription: Json, since: int) -> None:
     items = subscription["items"]["data"]
-    invoices.defer(
-        store, subscription, [line(store, each, -_share_after(each, store.now), store.now) for each in items]
-    )
+    invoices.defer(store, subscription, [line(store, each, -_share_after(each, since), since) for each in items])
 
 
 def _proration_behavior(form: Form) -> str:

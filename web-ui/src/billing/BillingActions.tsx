@@ -94,6 +94,12 @@ export function BillingActions({
           </Button>
         )}
       </Group>
+      {isBuyer && subscription?.managed_payments && subscription.status !== 'canceled' && (
+        <Text size="sm">
+          To pay with another card, press Card and address, and edit the card that is shown beside this subscription.
+          Adding a card or paying an invoice with it does not change later payments.
+        </Text>
+      )}
       {action.error && <ErrorMessage error={action.error} />}
       {isBuyer && action.variables === 'pay' && action.error?.code === 'STRIPE_REFUSED' && (
         <div>

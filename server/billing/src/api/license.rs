@@ -392,16 +392,16 @@ pub(crate) async fn pay_open_invoices(
     if let Some(newest) = invoices.first_mut().filter(|invoice| invoice.status == "draft") {
         *newest = call.stripe.finalize(&newest.id, &call.api.draw_name()).await?;
     }
-    let card = call.stripe.newer_card(&call.record.id).await?;
+    let card = call.stripe.newer_card(&call.fetch().await?).await?;
     invoices.retain(|invoice| invoice.status == "open");
-    let (mut has_paid, mut payment_url) = (false, None);
+    let mut payment_url = None;
     while let Some(invoice) = invoices.pop() {
         let form = Form::default().maybe("payment_method", card.as_ref());
         // A random idempotency key is safe, because an invoice cannot be paid twice. A reused key would replay an
         // earlier decline.
         let (path, key) = (format!("invoices/{}/pay", invoice.id), call.api.draw_name());
         match call.stripe.post::<Value>(&path, form, &key).await {
-            Ok(_) => has_paid = true,
+            Ok(_) => {}
             Err(StripeError::NeedsConfirmation) if invoice.url.is_some() => {
                 payment_url = invoice.url;
                 break;
@@ -412,12 +412,6 @@ pub(crate) async fn pay_open_invoices(
             }
             Err(error) => return Err(error.into()),
         }
-    }
-    // Stripe refuses the card if the subscription has ended, and with Managed Payments. The payment stands anyway.
-    if let Some(card) = card.filter(|_| has_paid || payment_url.is_some())
-        && let Err(error) = call.update(Form::of("default_payment_method", card)).await
-    {
-        tracing::info!(code = ?error.code(), "could not give a subscription the card that has paid");
     }
     Ok(Resource::plain(LicenseBilling {
         payment_url,

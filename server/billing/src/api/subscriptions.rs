@@ -44,6 +44,10 @@ pub(crate) struct Subscription {
     seats: u32,
     price: Option<Price>,
     by_invoice: bool,
+    /// Whether Stripe is the seller. A new card then pays only if the buyer chooses it for this subscription at Stripe.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    managed_payments: bool,
     /// The amount due on open invoices, in the smallest unit of the price's currency.
     amount_due: i64,
     /// The end of the current period, paid or not.
@@ -80,6 +84,7 @@ impl Subscription {
             seats: record.standing.seats,
             price: record.price,
             by_invoice: record.by_invoice,
+            managed_payments: record.is_managed,
             amount_due: record.amount_due,
             period_end: record.period_end.map(Timestamp),
             paid_until: record.paid_until.map(Timestamp),

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::client::{Form, Stripe, StripeError};
 use super::objects::{
     Charge, CheckoutSession, CreditNote, Customer, Dispute, Invoice, InvoicePayment, InvoicedPage, Line, List,
-    PaidPage, PaymentMethod, Price, Subscription, Time,
+    PaidPage, Price, Subscription, Time,
 };
 use crate::statement::{Books, Payments};
 
@@ -240,10 +240,11 @@ impl Stripe {
         }
         let ends = invoices.iter().flat_map(|invoice| &invoice.lines.data);
         let last_end = ends.map(|line| line.period.end.at()).max();
-        let has_ended_early = subscription.ended_at.is_some_and(|end| Some(end.at()) < last_end);
+        let end = subscription.ended_at.or(subscription.cancel_at);
+        let ends_early = end.is_some_and(|end| Some(end.at()) < last_end);
         Ok(Books {
             contested,
-            pending: if has_ended_early {
+            pending: if ends_early {
                 self.pending(subscription).await?
             } else {
                 Vec::new()
@@ -267,51 +268,16 @@ impl Stripe {
         Ok(items)
     }
 
-    /// Returns `None` if the API key may not read payment methods. Keys that were created for earlier releases lack
-    /// that permission.
-    async fn payment_method(&self, id: &str) -> Result<Option<PaymentMethod>, StripeError> {
-        match self.reporting(None).get("payment_methods", id).await {
-            Err(StripeError::Refused(_) | StripeError::Missing(_)) => Ok(None),
-            other => other.map(Some),
-        }
-    }
-
-    /// A subscription, and its customer's default payment method.
-    async fn payment_methods(&self, subscription: &str) -> Result<(Subscription, Option<String>), StripeError> {
-        let subscription: Subscription = self.get("subscriptions", subscription).await?;
-        let payer: Customer = self.get("customers", &subscription.customer).await?;
-        let default = payer.invoice_settings["default_payment_method"].as_str();
-        Ok((subscription, default.map(str::to_owned)))
-    }
-
-    /// Returns the customer's default payment method, if it is newer than the subscription's. The payment page stores
-    /// the card on the subscription, and that card overrides any card that the buyer later saves in Stripe's portal.
-    pub(crate) async fn newer_card(&self, subscription: &str) -> Result<Option<String>, StripeError> {
-        let (subscription, default) = self.payment_methods(subscription).await?;
-        let Some((own, default)) = subscription
-            .default_payment_method
-            .zip(default)
-            .filter(|(own, default)| own != default)
-        else {
-            return Ok(None);
-        };
-        let both = self
-            .payment_method(&own)
-            .await?
-            .zip(self.payment_method(&default).await?);
-        let is_older = both.is_some_and(|(own, default)| default.created.at() < own.created.at());
-        Ok((!is_older).then_some(default))
-    }
-
     /// `false` with Managed Payments, and for a subscription that is paid by bank debit, whose result takes days.
     pub(crate) async fn can_delay_change(&self, subscription: &str) -> Result<bool, StripeError> {
         let is_debit = |kind: &str| kind.ends_with("_debit") || kind.ends_with("_bank_account");
-        let (subscription, default) = self.payment_methods(subscription).await?;
-        if subscription.managed_payments["enabled"] == true {
+        let subscription: Subscription = self.get("subscriptions", subscription).await?;
+        if subscription.is_managed() {
             return Ok(false);
         }
-        if let Some(id) = subscription.default_payment_method.or(default)
-            && let Some(method) = self.payment_method(&id).await?
+        let payer: Customer = self.get("customers", &subscription.customer).await?;
+        if let Some(id) = subscription.default_payment_method.as_deref().or(payer.default_card())
+            && let Some(method) = self.payment_method(id).await?
         {
             return Ok(!is_debit(&method.kind));
         }

@@ -1,5 +1,6 @@
 //! The part of Stripe's API that usher uses.
 
+mod card;
 pub mod client;
 pub(crate) mod event;
 pub(crate) mod fetch;

@@ -119,6 +119,8 @@ pub struct Subscription {
     pub default_payment_method: Option<String>,
     #[serde(default)]
     pub managed_payments: Value,
+    #[serde(default)]
+    pub payment_settings: Value,
     pub items: List<Item>,
 }
 
@@ -250,6 +252,7 @@ pub(crate) struct Charge {
     pub(crate) created: Time,
     pub(crate) status: String,
     pub(crate) payment_intent: Option<String>,
+    pub(crate) payment_method: Option<String>,
     pub(crate) amount: i64,
     pub(crate) amount_refunded: i64,
     pub(crate) disputed: bool,
@@ -312,6 +315,7 @@ pub(crate) struct Customer {
     pub(crate) address: Value,
     #[serde(default)]
     pub(crate) invoice_settings: Value,
+    pub(crate) default_source: Option<String>,
 }
 
 /// Stripe accepts names and e-mail addresses that usher does not, so these methods validate them.

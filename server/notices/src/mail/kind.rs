@@ -206,8 +206,8 @@ impl Kind {
             Self::PaymentFailed => Definition {
                 name: "payment_failed",
                 subject: "Your payment for {product} {status}",
-                body: "{cause}\n\nYour license works until {date}. To keep using it, update your payment method or pay the \
-                       open invoice.",
+                body: "{cause}\n\nYour license works until {date}. To keep using it, pay the open invoice. You can use \
+                       another payment method for that.",
                 action: "Review your payment",
             },
             Self::Cancelled => Definition {
