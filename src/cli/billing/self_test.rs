@@ -22,8 +22,8 @@ use crate::cli::{Answered, Failure, parse};
 Example:
   usher billing self-test --api-key-file sandbox.key
 
-It goes through a purchase by invoice, a renewal, a seat change, a failed payment, a refund and a cancellation, with a
-test clock. It then deletes its customer and subscription, and archives its product and price. It needs no usher server.")]
+With a test clock, it goes through a purchase, renewals, changes of seats and interval, failed and replaced cards, refunds
+and a cancellation. It then deletes its customer, and archives its product and prices. It needs no usher server.")]
 pub(super) struct SelfTest {
     /// A file with a secret key of Stripe in test mode; a live key is refused
     #[arg(long, value_name = "FILE", value_parser = parse::path())]

@@ -27,6 +27,7 @@ use crate::offer::{Offer, OfferKind, plan_of};
 use crate::price::Price;
 use crate::record::Record;
 use crate::stripe::client::{Form, Stripe};
+use crate::stripe::item_change::{ItemChange, Proration};
 use crate::stripe::objects::Invoice;
 use crate::terms::can_move;
 use crate::wanted::State as SubscriptionState;
@@ -188,13 +189,14 @@ impl Target {
         // A trial has no paid period, and Stripe refuses a new one before the trial's end.
         let is_shorter = (record.price.as_ref()).is_some_and(|old| self.price.period_days() < old.period_days());
         let restarts = is_shorter && record.standing.state != SubscriptionState::Trial;
-        let date = (!restarts && !self.is_applied(record)).then_some(proration_date);
-        Form::of(&(name("items") + "[0][id]"), &record.item)
-            .maybe(&(name("items") + "[0][price]"), is_new.then_some(&self.price.id))
-            .with(&(name("items") + "[0][quantity]"), self.seats)
-            .with(&name("proration_behavior"), "always_invoice")
-            .maybe(&name("proration_date"), date)
-            .maybe(&(name("billing_cycle_anchor") + "[type]"), restarts.then_some("now"))
+        let prorated = Proration::From((!self.is_applied(record)).then_some(proration_date));
+        let change = ItemChange {
+            item: &record.item,
+            price: is_new.then_some(&self.price.id),
+            seats: self.seats,
+            proration: if restarts { Proration::Restart } else { prorated },
+        };
+        change.form(name)
     }
 }
 

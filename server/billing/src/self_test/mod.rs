@@ -1,9 +1,11 @@
 //! Runs through the life cycle of a subscription and of a one-time payment in a Stripe sandbox, and compares each step
 //! with what usher assumes.
 //!
-//! The test reads Stripe with the same code as reconciliation, and needs no cluster. `sandbox` creates and removes the
-//! objects; `steps` and `one_time` contain the assumptions.
+//! The test reads and changes a subscription with the same code as the server, and needs no cluster. `sandbox` creates and removes the
+//! objects; the other modules contain the assumptions.
 
+mod cards;
+mod changes;
 mod one_time;
 mod sandbox;
 mod steps;
@@ -21,20 +23,30 @@ pub enum Step {
     Purchase,
     Renewal,
     SeatChange,
+    BackdatedChange,
+    WaitingReduction,
+    FailedChange,
     FailedPayment,
+    ReplacedCard,
     Refund,
+    IntervalChange,
     Cancellation,
     OneTime,
 }
 
 impl Step {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 13] = [
         Self::SetUp,
         Self::Purchase,
         Self::Renewal,
         Self::SeatChange,
+        Self::BackdatedChange,
+        Self::WaitingReduction,
+        Self::FailedChange,
         Self::FailedPayment,
+        Self::ReplacedCard,
         Self::Refund,
+        Self::IntervalChange,
         Self::Cancellation,
         Self::OneTime,
     ];
@@ -45,8 +57,13 @@ impl Step {
             Self::Purchase => "purchase by invoice",
             Self::Renewal => "renewal",
             Self::SeatChange => "seat change",
+            Self::BackdatedChange => "backdated change",
+            Self::WaitingReduction => "waiting reduction",
+            Self::FailedChange => "failed change",
             Self::FailedPayment => "failed payment",
+            Self::ReplacedCard => "replaced card",
             Self::Refund => "refund",
+            Self::IntervalChange => "change of interval",
             Self::Cancellation => "cancellation",
             Self::OneTime => "one-time payment",
         }
@@ -99,6 +116,12 @@ impl Report {
         }
     }
 
+    /// Stripe rounds each line of an invoice, so its total can differ by a few cents.
+    fn expect_amount(&mut self, assumption: &'static str, expected: i64, found: i64) {
+        let is_close = expected.abs_diff(found) <= 3;
+        self.expect(assumption, if is_close { found } else { expected }, found);
+    }
+
     fn finish(mut self, result: Result<(), StripeError>) -> Self {
         self.error = result.err().map(|error| error.to_string());
         self
@@ -113,9 +136,14 @@ impl Sandbox {
             Step::SetUp => self.set_up().await,
             Step::Purchase => steps::purchase(self, &mut report).await,
             Step::Renewal => steps::renewal(self, &mut report).await,
-            Step::SeatChange => steps::seat_change(self, &mut report).await,
-            Step::FailedPayment => steps::failed_payment(self, &mut report).await,
+            Step::SeatChange => changes::seats(self, &mut report).await,
+            Step::BackdatedChange => changes::backdated(self, &mut report).await,
+            Step::WaitingReduction => changes::waiting_reduction(self, &mut report).await,
+            Step::FailedChange => cards::failed_change(self, &mut report).await,
+            Step::FailedPayment => cards::failed_payment(self, &mut report).await,
+            Step::ReplacedCard => cards::replaced_card(self, &mut report).await,
             Step::Refund => steps::refund(self, &mut report).await,
+            Step::IntervalChange => changes::interval(self, &mut report).await,
             Step::Cancellation => steps::cancellation(self, &mut report).await,
             Step::OneTime => one_time::run(self, &mut report).await,
         };

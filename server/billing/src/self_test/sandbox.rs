@@ -17,6 +17,9 @@ use crate::wanted::{Wanted, wanted};
 
 /// The monthly price of a seat, in cents.
 pub(super) const SEAT_AMOUNT: i64 = 1_000;
+pub(super) const SEAT_AMOUNT_YEARLY: i64 = 10_000;
+
+pub(super) const GOOD_CARD: &str = "pm_card_visa";
 
 const NAME: &str = "usher self-test";
 const CLOCKS: &str = "test_helpers/test_clocks";
@@ -28,17 +31,21 @@ const POLLS_MAX: usize = 600;
 /// A Stripe account in test mode. An id is empty until its object exists.
 pub struct Sandbox {
     pub(super) stripe: Stripe,
-    entropy: Arc<dyn Entropy>,
+    pub(super) entropy: Arc<dyn Entropy>,
     /// The time of the test clock.
     pub(super) now: At,
     clock: String,
     pub(super) product: String,
     pub(super) price_once: String,
     pub(super) price: String,
+    pub(super) price_yearly: String,
     pub(super) payer: String,
     pub(super) subscription: String,
+    pub(super) item: String,
     /// A card that works.
     pub(super) card: String,
+    /// The sum of the subscription's refunds.
+    pub(super) refunded: i64,
 }
 
 /// The fetched subscription, and what usher derives from it.
@@ -66,6 +73,9 @@ impl Sandbox {
             payer: String::new(),
             subscription: String::new(),
             card: String::new(),
+            price_yearly: String::new(),
+            item: String::new(),
+            refunded: 0,
         }
     }
 
@@ -92,16 +102,20 @@ impl Sandbox {
         let clock = Form::of("name", NAME).with("frozen_time", self.now.ms() / 1_000);
         self.clock = self.create(CLOCKS, clock).await?;
         self.product = self.create("products", Form::of("name", NAME)).await?;
-        let price = Form::of("product", &self.product)
-            .with("currency", "usd")
-            .with("unit_amount", SEAT_AMOUNT)
-            .with("recurring[interval]", "month");
-        self.price = self.create("prices", price).await?;
+        let price = Form::of("product", &self.product).with("currency", "usd");
+        let per = |interval, amount: i64| {
+            price
+                .clone()
+                .with("unit_amount", amount)
+                .with("recurring[interval]", interval)
+        };
+        self.price = self.create("prices", per("month", SEAT_AMOUNT)).await?;
+        self.price_yearly = self.create("prices", per("year", SEAT_AMOUNT_YEARLY)).await?;
         let payer = Form::of("name", NAME)
             .with("email", "self-test@example.com")
             .with("test_clock", &self.clock);
         self.payer = self.create("customers", payer).await?;
-        self.card = self.attach("pm_card_visa").await?;
+        self.card = self.attach(GOOD_CARD).await?;
         Ok(())
     }
 
@@ -114,6 +128,7 @@ impl Sandbox {
         }
         for (collection, id) in [
             ("prices", &self.price),
+            ("prices", &self.price_yearly),
             ("prices", &self.price_once),
             ("products", &self.product),
         ] {
@@ -155,7 +170,9 @@ impl Sandbox {
         let item = subscription.items.data.first().cloned();
         let item = item.ok_or_else(|| unexpected("the subscription has no item"))?;
         let books = self.stripe.books(&subscription).await?;
-        let statement = books.statement(&subscription, &item, |price| price == self.price);
+        let statement = books.statement(&subscription, &item, |price| {
+            price == self.price || price == self.price_yearly
+        });
         let wanted = wanted(&subscription, &item, &statement, None, Policy::default());
         Ok(Seen {
             wanted: wanted.ok_or_else(|| unexpected(&format!("unknown status {}", subscription.status)))?,

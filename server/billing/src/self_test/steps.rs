@@ -2,30 +2,36 @@
 
 use ledger::time::{At, Span};
 
-use super::Report;
 use super::sandbox::{SEAT_AMOUNT, Sandbox, Seen};
-use crate::days;
+use super::{Report, cards};
 use crate::stripe::client::{Form, StripeError};
 use crate::stripe::fetch::Sold;
-use crate::stripe::objects::{Charge, Invoice};
+use crate::stripe::objects::Charge;
 use crate::wanted::State;
 
 /// Stripe finalizes and collects a renewal about an hour after the period has begun.
 const COLLECTED_AFTER: Span = Span::from_secs(3 * 3_600);
 
-type Done = Result<(), StripeError>;
+pub(super) type Done = Result<(), StripeError>;
 
 impl Seen {
-    const fn period_end(&self) -> At {
+    pub(super) const fn period_end(&self) -> At {
         self.item.current_period_end.at()
     }
 
-    fn is_paid_until(&self, end: At) -> bool {
+    pub(super) fn is_paid_until(&self, end: At) -> bool {
         self.wanted.paid_until == Some(end)
     }
 }
 
-async fn pay(sandbox: &Sandbox, card: &str) -> Done {
+/// Advances until Stripe has tried to collect the next renewal. Returns the end of the period before it.
+pub(super) async fn renew(sandbox: &mut Sandbox) -> Result<At, StripeError> {
+    let end = sandbox.look().await?.period_end();
+    sandbox.advance(end.after(COLLECTED_AFTER)).await?;
+    Ok(end)
+}
+
+pub(super) async fn pay(sandbox: &Sandbox, card: &str) -> Done {
     let path = format!("invoices/{}/pay", sandbox.latest_invoice().await?.id);
     sandbox.create(&path, Form::of("payment_method", card)).await.map(drop)
 }
@@ -58,9 +64,11 @@ pub(super) async fn purchase(sandbox: &mut Sandbox, report: &mut Report) -> Done
         true,
         seen.is_paid_until(seen.period_end()),
     );
-    // The following steps are those of a buyer with a card.
+    sandbox.item = seen.item.id;
+    // The following steps are those of a buyer with a card. The payment page stores it on the subscription.
     let by_card = Form::of("collection_method", "charge_automatically").with("default_payment_method", &sandbox.card);
-    sandbox.update(by_card).await.map(drop)
+    sandbox.update(by_card).await?;
+    cards::expect_moved(sandbox, report, &sandbox.card).await
 }
 
 pub(super) async fn renewal(sandbox: &mut Sandbox, report: &mut Report) -> Done {
@@ -81,75 +89,14 @@ pub(super) async fn renewal(sandbox: &mut Sandbox, report: &mut Report) -> Done 
     Ok(())
 }
 
-pub(super) async fn seat_change(sandbox: &mut Sandbox, report: &mut Report) -> Done {
-    sandbox.advance(sandbox.now.after(days(10))).await?;
-    let before = sandbox.look().await?;
-    let change = |name: fn(&str) -> String| {
-        Form::of(&(name("items") + "[0][id]"), &before.item.id)
-            .with(&(name("items") + "[0][quantity]"), 5)
-            .with(&name("proration_behavior"), "always_invoice")
-            .with(&name("proration_date"), sandbox.now.ms() / 1_000)
-    };
-    let preview = change(|name| format!("subscription_details[{name}]")).with("subscription", &sandbox.subscription);
-    let preview: Invoice = sandbox.post("invoices/create_preview", preview).await?;
-    let form = change(str::to_owned).with("payment_behavior", "pending_if_incomplete");
-    let is_applied = sandbox.update(form).await?.pending_update.is_none();
-    report.expect("a paid change applies at once", true, is_applied);
-    let (seen, invoice) = (sandbox.look().await?, sandbox.latest_invoice().await?);
-    report.expect(
-        "it costs what its preview says",
-        preview.amount_due,
-        invoice.amount_paid,
-    );
-    let billed = seen.statement.bills.last().and_then(|bill| bill.seats);
-    report.expect("its invoice names the new seats", Some(5), billed);
-    report.expect(
-        "it does not move the end",
-        true,
-        seen.is_paid_until(before.period_end()),
-    );
-    let returned: i64 = seen.statement.bills.iter().map(|bill| bill.returned).sum();
-    report.expect("its credit for the old seats is not a refund", 0, returned);
-    Ok(())
-}
-
-pub(super) async fn failed_payment(sandbox: &mut Sandbox, report: &mut Report) -> Done {
-    let declined = sandbox.attach("pm_card_chargeCustomerFail").await?;
-    sandbox.update(Form::of("default_payment_method", &declined)).await?;
-    let end = sandbox.look().await?.period_end();
-    sandbox.advance(end.after(COLLECTED_AFTER)).await?;
-    let seen = sandbox.look().await?;
-    report.expect(
-        "Stripe retries a failed renewal",
-        State::PaymentFailed,
-        seen.wanted.state,
-    );
-    report.expect("it pays for nothing", true, seen.is_paid_until(end));
-    report.expect("its invoice stays payable", 5 * SEAT_AMOUNT, seen.statement.payable);
-    let is_declined = matches!(pay(sandbox, &declined).await, Err(StripeError::Declined(_)));
-    report.expect("a retry with that card is declined", true, is_declined);
-    pay(sandbox, &sandbox.card).await?;
-    let seen = sandbox.look().await?;
-    report.expect(
-        "a retry with another card makes it active",
-        State::Active,
-        seen.wanted.state,
-    );
-    report.expect(
-        "that pays for the new period",
-        true,
-        seen.is_paid_until(seen.period_end()),
-    );
-    Ok(())
-}
-
 pub(super) async fn refund(sandbox: &mut Sandbox, report: &mut Report) -> Done {
     let charges: Vec<Charge> = sandbox
         .stripe
         .list("charges", Form::of("customer", &sandbox.payer))
         .await?;
     let last = charges.into_iter().find(|charge| charge.status == "succeeded");
-    let charge = last.map_or_default(|charge| charge.id);
+    let (charge, amount) = last.map_or_default(|charge| (charge.id, charge.amount));
+    sandbox.refunded = amount;
     let refund = sandbox
         .create("refunds", Form::of("charge", &charge).with("amount", 100))
         .await?;

@@ -1,7 +1,8 @@
 //! Makes Stripe charge the card that the buyer saved last.
 //!
-//! Stripe charges a subscription's own card, and only without one the customer's default. Checkout sets the first, and
-//! the customer portal the second. So usher moves the card to the customer, and a new card then works without an event.
+//! Stripe charges a subscription's own card, and only without one the customer's default. The payment page sets the
+//! first, and the customer portal the second. So usher moves the card to the customer, where a new one replaces it
+//! without an event.
 
 use raft::platform::Entropy;
 

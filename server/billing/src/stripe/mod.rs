@@ -4,4 +4,5 @@ mod card;
 pub mod client;
 pub(crate) mod event;
 pub(crate) mod fetch;
+pub(crate) mod item_change;
 pub mod objects;
