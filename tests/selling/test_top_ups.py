@@ -7,7 +7,7 @@ import pytest
 from usher_kit import Client, command, until
 
 from .receiver import ALLOW_LOOPBACK, Receiver
-from .relay import Relay
+from .relay import Relay, part
 from .servers import OneNode, one_node
 from .stand_in import Json, Stripe
 from .test_billing_delivery import restored
@@ -141,10 +141,10 @@ def test_mails_offer_top_ups_and_confirm_them_and_added_seats(vendor: Vendor, re
     shop, usher = TopUpShop(vendor), vendor.usher
     usher.must("PUT", "/mail/settings", relay.settings())
     shop.set_meters("pro", pages={"allowance": 500}, scans={"allowance": 5})
-    sale, email = vendor.buy(shop.buyer, seats=2), shop.buyer.must("GET", "/me")["email"]
+    sale = vendor.buy(shop.buyer, seats=2)
 
     def mail(text: str) -> str:
-        return until(lambda: [each for each in relay.texts(email) if text in each], text)[0]
+        return until(lambda: [each for each in map(part, relay.mails) if text in each], text)[0]
 
     shop.spend(sale.key, 500)
     shop.spend(sale.key, 5, "scans")
