@@ -159,8 +159,8 @@ impl SignInLink {
         match ledger.person_by_email(&self.email) {
             Some(own) if is_owner(ledger, own) => {
                 let is_same = match self.version {
-                    // This link or another one has created the person, whose first steps raise the version to 2.
-                    0 => own.version <= 2,
+                    // A new person's first steps raise the version to 2. With several keys, another link took them.
+                    0 => own.version <= 2 && (own.id == self.person || self.redeems.is_some()),
                     sent => (own.id, own.version) == (self.person, sent) && !is_newer_than(ledger, own, self.sent_at),
                 };
                 let access = if signs_in(ledger, own) {
