@@ -90,8 +90,11 @@ def test_a_team_admin_activates_and_returns_a_computer_without_a_network(server,
 
     tab.choose_from_more("Enter a return code")
     tab.dialog.get_by_label("Return code").fill(laptop.borrow("return"))
-    tab.confirm("Deactivate")
+    # A double tap.
+    tab.dialog.locator("form").evaluate("form => { form.requestSubmit(); form.requestSubmit(); }")
     tab.sees("No computers yet")
+    tab.wait_until_loaded()
+    assert tab.text("The computer was deactivated.").count() == 1
 
 
 def test_a_license_has_a_term_a_late_period_and_large_entitlements(server, tab):

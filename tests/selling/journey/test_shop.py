@@ -1,6 +1,7 @@
 """What a visitor sees in the shop: discount codes, limits, and a slow or broken connection."""
 
 from playwright.sync_api import Route, expect
+from usher_kit import until
 from usher_kit.browser import PHONE, Tab
 
 from .shop import BUYER, Shop, pay
@@ -90,4 +91,9 @@ def test_a_guest_adds_an_order_number_and_corrects_the_address(shop: Shop, tab: 
     expect(tab.page.get_by_role("menu").get_by_text(name)).to_be_in_viewport(ratio=1)
     tab.inspect("phone-account-menu", axe=False)
     tab.page.get_by_role("menuitem", name="Sign out").click()
-    tab.sees("Sign in to Lumen")
+    tab.fill("E-mail", BUYER)
+    until(lambda: shop.usher.anonymous().call("POST", "/sign-in/link", {"email": BUYER}).status == 429)
+    tab.press("Mail me a sign-in link")
+    tab.sees("Too many links were requested for this address")
+    expect(tab.page.get_by_role("alert")).not_to_contain_text("RATE_LIMITED")
+    tab.inspect("phone-too-many-links")
