@@ -77,7 +77,7 @@ def test_seats_can_be_added_to_a_subscription_that_pays_by_bank_debit_at_an_arch
     assert sale.change(seats=5)["applied"] and sale.terms()["seats"]["limit"] == 5
     assert not [call for call in stripe.requests if "items.0.price" in call.form]
     stripe.settle_debit(sale.subscription, succeeds=True)
-    stripe.set_card(sale.subscription, works=False)
+    stripe.save_card_in_portal(sale.subscription, "declined")
     assert not sale.change(seats=9)["applied"], "a card decides at once"
 
 

@@ -100,3 +100,7 @@ def test_a_buyer_accepts_the_terms_and_replaces_a_declined_card(shop: Shop, tab:
     tab.press("Retry payment of $29")
     expect(tab.page.get_by_role("button", name="Retry payment")).to_be_hidden()
     assert shop.subscription()["status"] == "active"
+
+    shop.stripe.store.get("subscription", subscription)["managed_payments"] = {"enabled": True}
+    shop.stripe.call("POST", f"/v1/subscriptions/{subscription}")
+    tab.sees("edit the card that is shown beside this subscription")
