@@ -73,5 +73,5 @@ pub use base::{actor, consistency, digest, encoding, id, join, merkle, time, ver
 pub use ledger::{Change, ChangePosition, Changes, HashedRows, Ledger, RESULT_BYTES, RecentChanges};
 pub use schema::{answer, audit, command, meta, outcome, row};
 
-use base::{bulk, by_hash, footprint, packed, sha256, tag_table};
+use base::{bulk, by_hash, footprint, packed, schedule, sha256, tag_table};
 use schema::{reject, validate};

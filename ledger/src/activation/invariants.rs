@@ -238,18 +238,22 @@ pub(crate) fn limit_now(ledger: &Ledger, license: LicenseId) -> u32 {
     seats_now(ledger, license).saturating_add(ledger.seats(license).map_or(0, |seats| seats.overage))
 }
 
-/// Whether older activations take all seats of the license.
+/// Whether older activations take all seats of the license; after a fall back, those that were used later.
 pub(crate) fn is_beyond_seats(ledger: &Ledger, row: &Activation) -> bool {
-    let older = of(ledger, row.license).filter(|other| other.no < row.no).count();
-    row.trial_ends_at.is_none() && older >= limit_now(ledger, row.license) as usize
+    let comes_first = |other: &&Activation| match ledger.fallen_back(row.license) {
+        Some(_) => (other.seen_at, other.no) > (row.seen_at, row.no),
+        None => other.no < row.no,
+    };
+    let ahead = of(ledger, row.license).filter(comes_first).count();
+    row.trial_ends_at.is_none() && ahead >= limit_now(ledger, row.license) as usize
 }
 
 /// Whether an activation's machine must stop: older activations take all seats, and the license's time to reduce its
 /// activations has ended.
 pub(crate) fn is_stopped(ledger: &Ledger, row: &Activation) -> bool {
     let until = ledger.turnover(row.license).over_seats_until;
-    is_beyond_seats(ledger, row)
-        && (ledger.site().is_some() || until.is_none_or(|until| until <= ledger.session_time()))
+    let has_no_time = ledger.site().is_some() || ledger.fallen_back(row.license).is_some();
+    is_beyond_seats(ledger, row) && (has_no_time || until.is_none_or(|until| until <= ledger.session_time()))
 }
 
 /// The activation of the machine that sent an acquire.

@@ -31,5 +31,5 @@ pub use types::commands::{CheckPermit, EndActivation, ForPermit, Presented};
 pub use types::hardware::{Hardware, Part};
 pub use types::rows::{
     Activation, ActivationTerms, BEYOND_SEATS, DEACTIVATED, Deactivation, Mover, Moves, OVER_SEATS_FOR, Permit,
-    Recreated, ReturnedPermits, Turnover,
+    Recreated, ReturnedPermits, Surplus, Turnover,
 };

@@ -12,6 +12,7 @@ pub mod id;
 pub mod join;
 pub mod merkle;
 pub(crate) mod packed;
+pub(crate) mod schedule;
 pub(crate) mod sha256;
 pub(crate) mod tag_table;
 pub mod time;

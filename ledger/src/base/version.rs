@@ -130,7 +130,7 @@ features! {
     V5 Meters: "meters and top-ups";
     V5 SeatsInTurn: "a host's waiting jobs get their turn as soon as they can share its new seat; a smaller grant ends the sessions of revoked pools first";
     V6 Commands: "the explanation of a refused change goes only to its caller, and the log has one command for each operation";
-    V6 Sales: "a license follows from what was sold and what staff gave: given days last, each suspension has its source, the periods of meters follow payments, and changes can be undone";
+    V6 Sales: "a license follows from what was sold and what staff gave: given days last, each suspension has its source, the periods of meters follow payments, changes can be undone, a reduction can wait, and a free plan can follow";
     V6 LaggingUpdates: "updates that began with a first use keep their length when a lagging cluster clock catches up";
     V6 Past: "a closed period keeps its customer, use that is reported again after a restore is not billed, the keys of a batch depend on its customer, and a site reports each hour's seats";
 }

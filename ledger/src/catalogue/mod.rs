@@ -56,6 +56,7 @@ pub use types::settings::{
     LicenseSetting, LicenseSettings, PlanSetting, PlanSettings, PutLicense, PutPlan, SettingsOfLicense, SettingsOfPlan,
 };
 pub use types::temporary::{ExtraSeats, KEY_REPLACED, OldKey, PreviousKey, ReplaceKey};
+pub use types::terms::FALLS_BACK_WITHIN;
 pub use types::token_limits::TokenLimits;
 
 pub(crate) use types::entitlements::{json_bytes, merge};

@@ -20,6 +20,7 @@ use crate::version::Feature;
 #[derive(Debug, Clone, Copy)]
 enum Kind {
     Session,
+    Sale,
     SessionOfEndedLicense,
     Activation,
     OfflineApp,
@@ -44,6 +45,7 @@ const ENDED_PER_TICK_MAX: usize = 40;
 const TICK: [&[Kind]; 6] = [
     &[
         Kind::Session,
+        Kind::Sale,
         Kind::SessionOfEndedLicense,
         Kind::Activation,
         Kind::OfflineAppUnits,
@@ -57,7 +59,8 @@ const TICK: [&[Kind]; 6] = [
 ];
 
 /// The order in which a license is settled. The other kinds are left to ticks.
-const SETTLE: [Kind; 7] = [
+const SETTLE: [Kind; 8] = [
+    Kind::Sale,
     Kind::Temporary,
     Kind::Addition,
     Kind::OverSeats,
@@ -72,6 +75,8 @@ const SETTLE: [Kind; 7] = [
 enum Due {
     /// A session that missed its heartbeat.
     Session(SessionNo),
+    /// A reduction, or the end of a license that a free plan follows.
+    Sale(LicenseId),
     SessionOfEndedLicense(SessionNo),
     /// An activation whose machine was silent for too long.
     Activation(LicenseId, ActivationNo),
@@ -222,6 +227,7 @@ impl Ledger {
         let (at, now) = (self.meta.at, self.meta.session_time);
         match kind {
             Kind::Session => self.sessions.overdue(now).map(Due::Session),
+            Kind::Sale => self.due_sale().map(Due::Sale),
             Kind::SessionOfEndedLicense => self.sessions.outliving(at).map(Due::SessionOfEndedLicense),
             Kind::Activation => self
                 .activations
@@ -253,6 +259,7 @@ impl Ledger {
         let (at, now) = (self.meta.at, self.meta.session_time);
         match kind {
             Kind::Session => self.sessions.overdue_of(license, now).map(Due::Session),
+            Kind::Sale => self.is_sale_due(license).then_some(Due::Sale(license)),
             Kind::OfflineApp => self
                 .offline_apps
                 .over_of(license, at)
@@ -280,6 +287,7 @@ impl Ledger {
         let at = self.meta.at;
         match due {
             Due::Session(no) => self.end_session(Actor::System, no, EndCause::Expired),
+            Due::Sale(license) => self.settle_sale(license),
             Due::SessionOfEndedLicense(no) => self.end_session(Actor::System, no, EndCause::LicenseEnded),
             Due::Activation(license, no) => self.deactivate(Actor::System, license, no, Deactivation::Unheard),
             Due::OfflineApp(license, holder) => _ = self.remove_offline_app(license, holder),

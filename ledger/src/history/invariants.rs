@@ -154,7 +154,7 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
     // One extra leaf is allowed: the request's ticket can be refused while the license is settled, before the acquire
     // is granted.
     let (least, most) = unconfirmed(step);
-    let most = most + named.unwrap_or(0) + usize::from(may_have_lost_its_ticket(step));
+    let most = most + named.unwrap_or(0) + sales::timed_leaves(step) + usize::from(may_have_lost_its_ticket(step));
     require(
         "AuditComplete",
         (expected + least..=expected + most).contains(&leaves),

@@ -26,7 +26,7 @@ use crate::ledger::Ledger;
 use crate::loan::invariants::{loans_hold_a_seat, loans_outlast_their_tokens};
 use crate::meter::invariants::{check_meters, holds_are_paid};
 use crate::people::invariants::{an_owner_stays, customer_providers_sign_nobody_in, logins_are_of_enabled_people};
-use crate::sale::invariants::{lifts_only_its_own, row_follows_statements};
+use crate::sale::invariants::{falls_back_only_after_its_end, lifts_only_its_own, row_follows_statements};
 use crate::seat::invariants::assigned::{named_seats_are_assigned, never_overassigned, unassigned_at_once};
 use crate::seat::invariants::lasting::ends_with_additions;
 use crate::seat::invariants::machines::{
@@ -78,6 +78,7 @@ pub fn check_step(step: Step<'_>) -> Verdict {
     first_use_once(step)?;
     redeemed_once(step)?;
     lifts_only_its_own(step)?;
+    falls_back_only_after_its_end(step)?;
     released_once(step)?;
     honest_denial(step)?;
     token_ends_first(step)?;

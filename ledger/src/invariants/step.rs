@@ -13,7 +13,7 @@ use crate::ledger::Ledger;
 use crate::meter::{Hold, MeterAccount, TopUp};
 use crate::outcome::Applied;
 use crate::people::Person;
-use crate::sale::Suspension;
+use crate::sale::Statements;
 use crate::seat::{Closing, Seats, Session, SessionComputer, SessionMachine, held_for};
 use crate::sharing::Tenure;
 use crate::sharing::invariants::count::Shares;
@@ -58,7 +58,7 @@ pub struct Before {
 #[derive(Debug, Clone)]
 pub(crate) struct LicenseBefore {
     pub(crate) row: License,
-    pub(crate) suspensions: Vec<Suspension>,
+    pub(crate) statements: Statements,
     pub(crate) dates: Dates,
     pub(crate) first_use: Option<FirstUse>,
     /// Whether the license still has the updates that began with its first use, and nothing was sold for it.
@@ -97,7 +97,7 @@ impl Before {
         let licenses = ledger.licenses(None).map(|license| {
             let before = LicenseBefore {
                 row: license.clone(),
-                suspensions: ledger.statements(license).suspensions,
+                statements: ledger.statements(license),
                 dates: ledger.dates(license.id),
                 first_use: ledger.first_use(license.id),
                 has_first_updates: (ledger.catalogue.settings.listed(license.id).first_updates_until).is_some_and(

@@ -111,6 +111,7 @@ impl Ledger {
     /// Builds all indexes except those of sessions and their computers.
     fn build_other_indexes(&mut self) -> Result<(), LoadError> {
         self.catalogue.build_index()?;
+        self.sales.build_index();
         self.sessions.loans.build_index();
         self.offline_apps.build_index();
         self.activations.build_index();
@@ -131,6 +132,7 @@ impl Ledger {
             && self
                 .sessions
                 .index_follows_rows(|license| self.catalogue.license_end(license))
+            && self.sales.index_follows_rows()
             && self.offline_apps.index_follows_rows()
             && self.machines.index_follows_rows(|no| self.sessions.live.contains(no))
             && self.activations.index_follows_rows()

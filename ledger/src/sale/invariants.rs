@@ -3,10 +3,12 @@
 use crate::catalogue::{License, LicenseStatus};
 use crate::command::Command;
 use crate::document::LicenseChange;
+use crate::id::LicenseId;
 use crate::invariants::broken::{Verdict, require};
-use crate::invariants::step::Step;
+use crate::invariants::step::{LicenseBefore, Step};
 use crate::ledger::Ledger;
 use crate::sale::{Cause, Statement, Suspension, Terms};
+use crate::time::At;
 use crate::version::Feature;
 
 /// RowFollowsStatements: a license's row has the terms that follow from its statements.
@@ -45,7 +47,7 @@ pub(crate) fn lifts_only_its_own(step: Step<'_>) -> Verdict {
         let remaining = step.after.statements(license).suspensions;
         for &Suspension {
             cause, is_overridden, ..
-        } in &was.suspensions
+        } in &was.statements.suspensions
         {
             let is_lifted = statements.iter().any(|statement| match *statement {
                 Statement::Suspended(own, false) => own == cause,
@@ -60,6 +62,36 @@ pub(crate) fn lifts_only_its_own(step: Step<'_>) -> Verdict {
         }
     }
     Ok(())
+}
+
+/// FallsBackOnlyAfterItsEnd: a license gets the free plan only after its end, and not if it is stopped, unredeemed or
+/// at a site, or if another license of its customer and product has fallen back. It keeps the plan only while it has ended.
+pub(crate) fn falls_back_only_after_its_end(step: Step<'_>) -> Verdict {
+    let after = step.after;
+    let fallen = || after.licenses(None).filter(|it| after.fallen_back(it.id).is_some());
+    let owner = |it: &License| (it.customer, after.catalogue.known_terms(it.id).product.id);
+    fallen().filter(|it| !it.is_revoked()).try_for_each(|license| {
+        let (id, statements) = (license.id, after.statements(license));
+        let was_free = (step.before.licenses.get(&id)).is_some_and(|was| was.statements.free.is_some());
+        let may_begin = license.status == LicenseStatus::Active
+            && !after.is_redeemable(id)
+            && !after.is_at_site(id)
+            && fallen().filter(|other| owner(other) == owner(license)).count() == 1;
+        let end = statements.paid_terms().expires_at.unwrap_or(At::MAX);
+        let holds = end <= after.at() && !statements.is_contested && (was_free || may_begin);
+        require("FallsBackOnlyAfterItsEnd", holds, || {
+            format!("{statements:?} at {:?}", after.at())
+        })
+    })
+}
+
+/// How many more audit leaves a step may have, because licenses were reduced, or have got or lost the free plan.
+pub(crate) fn timed_leaves(step: Step<'_>) -> usize {
+    let is_changed = |(id, was): &(&LicenseId, &LicenseBefore)| {
+        was.statements.free.is_some() != step.after.fallen_back(**id).is_some()
+            || (was.statements.next.is_some() && step.after.sales.stored(**id).is_none_or(|it| it.next.is_none()))
+    };
+    4 * step.before.licenses.iter().filter(is_changed).count()
 }
 
 /// A command, or the statements that it makes together with documents.

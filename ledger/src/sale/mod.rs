@@ -6,9 +6,13 @@
 //! | further [`Purchases`] | billing |
 //! | [`Gifts`] | staff |
 //! | each [`Suspension`] | its source |
+//! | a [`Reduction`] that waits | a subscription |
 //!
 //! [`Statements::apply`] takes one [`Statement`], and [`Statements::terms`] computes the license. Both are pure. The
 //! result is stored in the license's row, so a seat call reads no statement.
+//!
+//! Two changes follow from the time (decision 69): a reduction applies on its date, and a license that has ended gets
+//! the [`Free`] plan that follows its own.
 //!
 //! Most licenses need no row of [`Statements`]. They read as a sale by staff with their present values.
 //!
@@ -27,10 +31,12 @@ pub(crate) mod state;
 
 pub(crate) mod rules {
     pub(super) mod apply;
+    mod free;
     mod periods;
     mod preview;
     mod read;
     pub(crate) mod released;
+    mod timed;
     mod undo;
     mod write;
 }
@@ -39,7 +45,7 @@ pub use rules::apply::Context;
 pub use types::commands::{Adoption, STATEMENTS_MAX, StateLicense, Statement};
 pub use types::periods::{PaidFor, PaidTime, Payment, Periods};
 pub use types::rows::{LastChange, StatementsOfLicense};
-pub use types::statements::{Gifts, GivenUpdates, Purchases, Sale, Seller, Sold, Statements, Terms};
+pub use types::statements::{Free, Gifts, GivenUpdates, Purchases, Reduction, Sale, Seller, Sold, Statements, Terms};
 pub use types::suspension::{Cause, Suspension};
 
 pub(crate) use types::periods::around;

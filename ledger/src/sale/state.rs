@@ -1,9 +1,12 @@
 //! The tables of sales.
 
-use crate::id::LicenseId;
+use std::collections::BTreeSet;
+
+use crate::id::{CustomerId, LicenseId, ProductId};
 use crate::meter::Period;
 use crate::row::rows::Rows;
 use crate::sale::{LastChange, Statements, StatementsOfLicense};
+use crate::schedule::Schedule;
 use crate::time::At;
 
 /// The statements of licenses, and the changes that can be undone.
@@ -11,11 +14,63 @@ use crate::time::At;
 pub(crate) struct Sales {
     pub(crate) statements: Rows<StatementsOfLicense>,
     pub(crate) last_changes: Rows<LastChange>,
+    /// The dates of the reductions that wait.
+    pub(crate) reductions: Schedule,
+    /// The licenses that have fallen back to a free plan.
+    pub(crate) free: BTreeSet<((CustomerId, ProductId), LicenseId)>,
 }
 
 impl Sales {
     pub(crate) fn stored(&self, license: LicenseId) -> Option<&Statements> {
         self.statements.get(license).map(|row| &row.statements)
+    }
+
+    pub(crate) fn put(&mut self, license: LicenseId, statements: Statements) {
+        self.remove(license);
+        self.reductions.set(license, statements.next.as_ref().map(|it| it.at));
+        self.free.extend(statements.free.as_ref().map(|it| (it.owner, license)));
+        self.statements.put(StatementsOfLicense { license, statements });
+    }
+
+    pub(crate) fn remove(&mut self, license: LicenseId) {
+        self.reductions.set(license, None);
+        if let Some(free) = self.statements.remove(license).and_then(|row| row.statements.free) {
+            self.free.remove(&(free.owner, license));
+        }
+    }
+
+    /// A license of a customer and product that has fallen back.
+    pub(crate) fn free_of(&self, owner: (CustomerId, ProductId)) -> Option<LicenseId> {
+        let (of, license) = self.free.range((owner, LicenseId::from_bytes([0; 16]))..).next()?;
+        (*of == owner).then_some(*license)
+    }
+
+    /// Follows a license that moves to another customer.
+    pub(crate) fn move_to(&mut self, license: LicenseId, customer: CustomerId) {
+        if let Some(mut statements) = self.stored(license).cloned()
+            && let Some(free) = &mut statements.free
+        {
+            free.owner.0 = customer;
+            self.put(license, statements);
+        }
+    }
+
+    pub(crate) fn build_index(&mut self) {
+        (self.reductions, self.free) = (self.reductions_of_rows(), self.free_of_rows().collect());
+    }
+
+    pub(crate) fn index_follows_rows(&self) -> bool {
+        self.reductions == self.reductions_of_rows() && self.free == self.free_of_rows().collect()
+    }
+
+    fn reductions_of_rows(&self) -> Schedule {
+        let rows = self.statements.iter();
+        Schedule::of(rows.filter_map(|row| Some((row.license, row.statements.next.as_ref()?.at))))
+    }
+
+    fn free_of_rows(&self) -> impl Iterator<Item = ((CustomerId, ProductId), LicenseId)> {
+        let rows = self.statements.iter();
+        rows.filter_map(|row| Some((row.statements.free.as_ref()?.owner, row.license)))
     }
 
     /// Call this when licenses change without a new version. An undo would return their outdated values.

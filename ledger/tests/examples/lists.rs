@@ -36,6 +36,7 @@ pub(crate) fn plan_settings() -> Vec<PlanSetting> {
         }]),
         PlanSetting::ComputersPerUser(Some(5)),
         PlanSetting::Meters([("pages".into(), super::meters::METER)].into()),
+        PlanSetting::FallsBackTo(Some(super::PLAN)),
     ]
 }
 
@@ -73,6 +74,7 @@ pub(crate) fn license_settings() -> Vec<LicenseSetting> {
             next_years: Some(LATER),
         }),
         LicenseSetting::FirstUpdatesUntil(Some(LATER)),
+        LicenseSetting::ExpiredAt(Some(LATER)),
     ]
 }
 

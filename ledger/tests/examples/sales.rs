@@ -5,12 +5,12 @@ use ledger::id::Seq;
 use ledger::meter::Period;
 use ledger::row::Row;
 use ledger::sale::{
-    Adoption, Cause, Gifts, GivenUpdates, LastChange, PaidFor, Payment, Periods, Purchases, Sale, Seller, StateLicense,
-    Statement, Statements, StatementsOfLicense, Suspension,
+    Adoption, Cause, Free, Gifts, GivenUpdates, LastChange, PaidFor, Payment, Periods, Purchases, Reduction, Sale,
+    Seller, StateLicense, Statement, Statements, StatementsOfLicense, Suspension,
 };
 use ledger::time::Span;
 
-use super::{AT, LATER, LICENSE, PLAN, entitlements, text};
+use super::{AT, CUSTOMER, LATER, LICENSE, PLAN, PRODUCT, entitlements, text};
 
 pub(crate) const SELLERS: [Seller; 4] = [Seller::Staff, Seller::Subscription, Seller::OneTime, Seller::Shop];
 pub(crate) const PAID_FOR: [PaidFor; 4] = [PaidFor::Trial, PaidFor::Months, PaidFor::Years, PaidFor::Date];
@@ -25,6 +25,11 @@ const SALE: Sale = Sale {
     grace_until: LATER,
     renews: true,
     is_returned: false,
+};
+const REDUCTION: Reduction = Reduction {
+    at: LATER,
+    plan: PLAN,
+    seats: Some(2),
 };
 const PAYMENT: Payment = Payment {
     paid_for: PaidFor::Months,
@@ -66,6 +71,9 @@ pub(crate) fn statements() -> Vec<Statement> {
             by: PaidFor::Years,
         },
         Statement::NewPeriod,
+        Statement::Reduction(Some(REDUCTION)),
+        Statement::Contested(true),
+        Statement::FallBack,
     ]
 }
 
@@ -102,6 +110,14 @@ pub(crate) fn rows() -> [Row; 2] {
             last: Some(PAYMENT),
             is_shifted: false,
         },
+        next: Some(Box::new(REDUCTION)),
+        is_contested: true,
+        free: Some(Box::new(Free {
+            plan: PLAN,
+            owner: (CUSTOMER, PRODUCT),
+            updates_until: Some(LATER),
+            entitlements: entitlements(),
+        })),
     };
     let license = LICENSE;
     let last = LastChange {

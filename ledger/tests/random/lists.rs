@@ -123,6 +123,7 @@ pub(crate) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value 
             ]
             .into_iter()
             .chain([sales::STATE; 10])
+            .chain([sales::FREE_PLAN; 3])
             .nth(choice.into());
             run.events.extend(maker.map(|maker| Event::Other(maker, rolls)));
             run.events.push(match choice % 4 {

@@ -133,7 +133,10 @@ pub(crate) fn run(events: Range<usize>) -> impl Strategy<Value = Run> {
     let halves = events.start.div_ceil(2)..events.end.div_ceil(2);
     let halves = halves.start..halves.end.max(halves.start + 1);
     let runs = prop_oneof![floating_run(halves.clone()), activations::run(halves)];
-    let own = prop::collection::vec(commands(&[METERS, &[sales::STATE, sales::STATE, sales::UNDO]]), 61);
+    let own = prop::collection::vec(
+        commands(&[METERS, &[sales::STATE, sales::STATE, sales::UNDO, sales::FREE_PLAN]]),
+        61,
+    );
     (runs, any::<[Rolls; 2]>(), own).prop_map(|(mut run, rolls, own)| {
         run.start.push(cluster::raise(ClusterVersion::NEWEST.get()));
         let plans = [

@@ -345,7 +345,7 @@ pub(crate) const fn license_id(number: u8) -> LicenseId {
     LicenseId::from_bytes([number; 16])
 }
 
-pub(crate) fn plan_id(number: u8) -> PlanId {
+pub(crate) const fn plan_id(number: u8) -> PlanId {
     PlanId::from_bytes([number; 16])
 }
 

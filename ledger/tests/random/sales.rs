@@ -1,10 +1,10 @@
 //! Statements about licenses. Their times are seconds apart, so that they meet sessions, permits and terms.
 
-use ledger::catalogue::PutLicense;
+use ledger::catalogue::{PlanSetting, PutLicense, PutPlan, UpdatePlan};
 use ledger::command::Command;
 use ledger::document::WriteDocuments;
 use ledger::id::LicenseId;
-use ledger::sale::{Adoption, Cause, PaidFor, Payment, Purchases, Sale, Seller, StateLicense, Statement};
+use ledger::sale::{Adoption, Cause, PaidFor, Payment, Purchases, Reduction, Sale, Seller, StateLicense, Statement};
 use ledger::time::{At, Span};
 use ledger::write::Write;
 
@@ -37,6 +37,18 @@ pub(super) const UNDO: Maker = Maker(1, |dice| {
         license: last.map_or(dice.license(), |last| last.license),
         if_version: dice.maybe(|dice| dice.seen(last.map(|last| last.version))),
     }
+});
+
+pub(super) const FREE_PLAN: Maker = Maker(1, |dice| {
+    let plan = Write::Update(UpdatePlan {
+        id: plan_id(dice.byte(PLANS)),
+        if_version: None,
+        name: None,
+        terms: None,
+    });
+    let free = (!dice.one_in(5)).then_some(plan_id(dice.byte(PLANS)));
+    let settings = vec![PlanSetting::FallsBackTo(free)];
+    PutPlan { plan, settings }.into()
 });
 
 /// A time that has mostly not passed.
@@ -73,7 +85,7 @@ fn statement(dice: &mut Dice<'_>, license: LicenseId) -> Statement {
     let ledger = dice.ledger;
     let seller = ledger.license(license).map(|it| ledger.statements(it).sale.seller);
     let cause = Cause::ALL[usize::from(dice.byte(6))];
-    match dice.byte(20) {
+    match dice.byte(24) {
         0 | 1 => Statement::NewSale(sale(dice, None)),
         2 | 3 => Statement::Sale(sale(dice, seller)),
         4 => Statement::Payment(payment(dice)),
@@ -104,6 +116,13 @@ fn statement(dice: &mut Dice<'_>, license: LicenseId) -> Statement {
             until: dice.within(2_000),
             by: paid_for(dice),
         },
-        _ => Statement::NewPeriod,
+        19 => Statement::NewPeriod,
+        20 | 21 => Statement::Reduction(dice.maybe(|dice| Reduction {
+            at: time(dice),
+            plan: plan_id(dice.byte(PLANS)),
+            seats: Some(dice.byte(3).into()),
+        })),
+        22 => Statement::Contested(dice.one_in(2)),
+        _ => Statement::FallBack,
     }
 }

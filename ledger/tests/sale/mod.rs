@@ -1,6 +1,7 @@
 //! What was sold: whole lives of a license beside a naive model, the adoption of older licenses, and scenarios.
 
 mod adoption;
+mod free;
 mod lives;
 mod model;
 mod scenarios;

@@ -360,6 +360,7 @@ impl Model {
                 (facts.lived_until, facts.ends_by_gift) = (facts.lived_until.max(now), true);
             }
             Statement::NewPeriod => self.begin(2, now),
+            Statement::Reduction(_) | Statement::Contested(_) | Statement::FallBack => unreachable!("see `free.rs`"),
             Statement::Seats(None) | Statement::Adopt(_) => unreachable!("no life has this statement"),
         }
         self.facts.sale = Some(sale);

@@ -23,12 +23,13 @@ pub(crate) fn active(ledger: &Ledger, id: LicenseId) -> Option<&License> {
         .filter(|license| license.status == LicenseStatus::Active && is_current(license))
 }
 
-/// The extra seats and the additions of a vendor's license.
-fn additions(ledger: &Ledger, license: LicenseId) -> Vec<GrantedAddition> {
+/// The extra seats and the additions of a vendor's license, and the seats that it has until a waiting reduction.
+fn additions(ledger: &Ledger, license: LicenseId, reduced: Option<(At, u32)>) -> Vec<GrantedAddition> {
     let extra = ledger.extra_seats(license).filter(|extra| extra.until > ledger.at());
-    let seats = extra.map(|it| GrantedAddition {
-        until: it.until,
-        seats: it.seats,
+    let seats = extra.map(|it| (it.until, it.seats)).into_iter().chain(reduced);
+    let seats = seats.map(|(until, seats)| GrantedAddition {
+        until,
+        seats,
         ..GrantedAddition::default()
     });
     let units = ledger
@@ -48,7 +49,8 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedLi
     let plan = ledger.plan(license.plan)?.clone();
     let product = ledger.product(plan.product)?.clone();
     let mut terms = plan.terms;
-    terms.seats = ledger.seat_limit(license)?.regular;
+    let reduced = ledger.seats_lost(license);
+    terms.seats = ledger.seat_limit(license)?.regular - reduced.map_or(0, |(_, seats)| seats);
     terms.entitlements.extend(license.entitlements.clone());
     let unlimited = ledger
         .meters_of(license.id)
@@ -57,7 +59,8 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedLi
         units: units::of_license(ledger, license),
         updates_until: ledger.dates(license.id).updates_until,
         updates_days: None,
-        additions: additions(ledger, license.id),
+        falls_back_to: None,
+        additions: additions(ledger, license.id, reduced),
         meters: unlimited.map(|(name, meter)| (name.clone(), meter)).collect(),
         ..ledger.plan_settings(plan.id).clone()
     };
@@ -177,6 +180,7 @@ pub(crate) fn settings(license: &Claims) -> PlanSettings {
         units: license.units.as_ref().map(units::from_claims),
         updates_until: license.updates_until.map(point),
         updates_days: None,
+        falls_back_to: None,
         offline_start: license.offline_start,
         refuses_chosen_fingerprints: license.refuses_chosen_fingerprints,
         additions: license.additions.iter().map(units::addition_from_claims).collect(),

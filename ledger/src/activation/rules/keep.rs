@@ -27,14 +27,8 @@ impl Ledger {
     /// Rejects a machine whose trial has ended, or whose activation has exceeded the license's seats for too long.
     pub(crate) fn check_may_run(&self, terms: ResolvedLicense<'_>, row: &Activation) -> Result<(), Rejection> {
         self.check_trial(terms, row.trial_ends_at)?;
-        let is_late = self
-            .over_seats_until(terms)
-            .is_some_and(|until| until <= self.meta.session_time);
-        if is_late
-            && self
-                .first_beyond_seats(row.license)
-                .is_some_and(|first| first <= row.no)
-        {
+        let is_late = self.time_over_seats(terms) == Some(Span::default());
+        if is_late && self.surplus(row.license).contains(row) {
             return Err(self.seat_budget(terms, None).no_seat(terms.plan.terms.ttl));
         }
         Ok(())
@@ -64,10 +58,13 @@ impl Ledger {
 
     /// If a license has more activations than seats, returns for how long the newest machines still get permits.
     pub fn over_seats_for(&self, license: LicenseId) -> Option<Span> {
-        Some(
-            self.over_seats_until(self.catalogue.terms(license)?)?
-                .since(self.meta.session_time),
-        )
+        self.time_over_seats(self.catalogue.terms(license)?)
+    }
+
+    /// A license that has fallen back to a free plan gets no such time, because nobody pays for it.
+    fn time_over_seats(&self, terms: ResolvedLicense<'_>) -> Option<Span> {
+        let left = self.over_seats_until(terms)?.since(self.meta.session_time);
+        Some(self.fallen_back(terms.license.id).map_or(left, |_| Span::default()))
     }
 
     /// Starts or ends the grace period in which a license may have more activations than seats. After a change of the

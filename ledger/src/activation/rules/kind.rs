@@ -16,7 +16,7 @@ const LONGEST: Span = Span::from_secs(3_660 * 86_400);
 const MOVES_MAX: u32 = 10_000_000;
 
 /// The kind of seat: `None` for floating, `Some(false)` for activations, `Some(true)` for a trial.
-fn kind_of(terms: Option<&ActivationTerms>) -> Option<bool> {
+pub(crate) fn kind_of(terms: Option<&ActivationTerms>) -> Option<bool> {
     terms.map(|terms| terms.trial.is_some())
 }
 

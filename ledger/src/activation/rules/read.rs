@@ -2,7 +2,7 @@
 
 use std::ops::Bound;
 
-use crate::activation::{Activation, ActivationTerms, Hardware, Mover, Moves, Turnover};
+use crate::activation::{Activation, ActivationTerms, Hardware, Mover, Moves, Surplus, Turnover};
 use crate::actor::Actor;
 use crate::catalogue::License;
 use crate::id::{ActivationNo, LicenseId, PlanId};
@@ -74,10 +74,20 @@ impl Ledger {
         terms.is_some_and(|terms| terms.trial().is_some() && self.activations.count(license.id) >= terms.limit())
     }
 
-    /// The oldest activation that exceeds the license's seats. All newer activations exceed them too.
-    pub fn first_beyond_seats(&self, license: LicenseId) -> Option<ActivationNo> {
-        let terms = self.catalogue.terms(license).filter(|terms| terms.trial().is_none())?;
-        self.first_beyond(license, terms.limit())
+    /// The activations that exceed the license's seats.
+    pub fn surplus(&self, license: LicenseId) -> Surplus {
+        let Some(terms) = self.catalogue.terms(license).filter(|terms| terms.trial().is_none()) else {
+            return Surplus::None;
+        };
+        let Some(first) = self.first_beyond(license, terms.limit()) else {
+            return Surplus::None;
+        };
+        if self.fallen_back(license).is_none() {
+            return Surplus::From(first);
+        }
+        let mut uses: Vec<_> = (self.activations.of(license, None).map(|row| (row.seen_at, row.no))).collect();
+        let last = uses.len() - terms.limit() as usize - 1;
+        Surplus::UsedUntil(*uses.select_nth_unstable(last).1)
     }
 
     pub(crate) fn first_beyond(&self, license: LicenseId, seats: u32) -> Option<ActivationNo> {

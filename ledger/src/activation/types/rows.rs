@@ -240,3 +240,23 @@ pub struct Permit {
     pub in_use: u32,
     pub entitlements: Arc<Entitlements>,
 }
+
+/// The activations of a license that exceed its seats.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Surplus {
+    None,
+    /// This activation, and all newer ones.
+    From(ActivationNo),
+    /// On a free plan that has followed another: this activation with its last contact, and all that were used earlier.
+    UsedUntil((At, ActivationNo)),
+}
+
+impl Surplus {
+    pub fn contains(self, row: &Activation) -> bool {
+        match self {
+            Self::None => false,
+            Self::From(first) => first <= row.no,
+            Self::UsedUntil(last) => (row.seen_at, row.no) <= last,
+        }
+    }
+}

@@ -2,7 +2,7 @@
 
 use crate::activation::OVER_SEATS_FOR;
 use crate::activation::invariants::{begun, is_stopped, turnover_before};
-use crate::catalogue::{FirstUse, LicenseStatus};
+use crate::catalogue::{FALLS_BACK_WITHIN, FirstUse, LicenseStatus};
 use crate::command::Command;
 use crate::id::{ActivationNo, LicenseId};
 use crate::invariants::broken::{Verdict, require};
@@ -46,7 +46,13 @@ pub(crate) fn last_moment(ledger: &Ledger, license: LicenseId) -> At {
     end.map_or(At::MAX, |end| end.after(ledger.dates(license).late))
 }
 
-/// SignedWithinTerms: no token or permit is valid beyond the license's end plus its late period. For an activation,
+/// The latest end of a license's tokens and permits.
+pub(crate) fn last_signed(ledger: &Ledger, license: LicenseId) -> At {
+    let (end, terms) = (last_moment(ledger, license), ledger.catalogue.known_terms(license));
+    (terms.settings.falls_back_to).map_or(end, |_| end.after(FALLS_BACK_WITHIN))
+}
+
+/// SignedWithinTerms: no token or permit is valid beyond [`last_signed`]. For an activation,
 /// none is valid beyond the trial's end, the plan's offline time or the row's `permit_until`, and none is issued after
 /// the activation has lost its seat.
 pub(crate) fn signed_within_terms(step: Step<'_>) -> Verdict {
@@ -63,7 +69,7 @@ pub(crate) fn signed_within_terms(step: Step<'_>) -> Verdict {
             let is_within = ends.into_iter().flatten().all(|end| one.until <= end);
             Some(is_within && one.until > after.at() && is_usable(after, one.license) && !is_stopped(after, row))
         };
-        let holds = one.until <= last_moment(after, one.license)
+        let holds = one.until <= last_signed(after, one.license)
             && one.activation.is_none_or(|no| is_covered(no) == Some(true));
         require("SignedWithinTerms", holds, || format!("{one:?} at {:?}", after.at()))?;
     }
@@ -120,7 +126,8 @@ pub(crate) fn term_starts_once(step: Step<'_>) -> Verdict {
         );
         // An undo returns the term that an end has replaced.
         let is_undone = was.dates.term.is_none() && matches!(step.proposal.command, Command::UndoChange { .. });
-        let Some(term) = dates.term.filter(|_| !is_undone) else {
+        let is_free = was.statements.free.is_some() || after.fallen_back(*license).is_some();
+        let Some(term) = dates.term.filter(|_| !is_undone && !is_free) else {
             continue;
         };
         let is_signed = signed(step).iter().any(|one| one.license == *license);

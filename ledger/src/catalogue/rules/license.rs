@@ -35,7 +35,7 @@ impl Ledger {
                 Err(not_allowed("this setting changes only with the rules of the license"))
             }
             LicenseSetting::OwnUnits(_) => Err(not_allowed("this setting changes only with the units of the license")),
-            LicenseSetting::Lapsed(_) | LicenseSetting::FirstUpdatesUntil(_) => {
+            LicenseSetting::Lapsed(_) | LicenseSetting::FirstUpdatesUntil(_) | LicenseSetting::ExpiredAt(_) => {
                 Err(not_allowed("this setting changes only with the cluster clock"))
             }
             LicenseSetting::FirstUse(first_use) => {
@@ -67,6 +67,7 @@ impl Ledger {
         let (in_list, stored) = (self.supports(Feature::SettingLists), &mut self.catalogue.settings);
         stored.put_license(license, stored.of_license(license).with(changes), in_list);
         self.catalogue.merge_units(license);
+        self.catalogue.schedule_end(license);
         self.sessions
             .move_license_end(license, self.catalogue.license_end(license));
     }
@@ -223,6 +224,7 @@ impl Ledger {
             self.leave_customer(&license);
         }
         license.customer = to;
+        self.sales.move_to(id, to);
         if self.is_redeemable(id) {
             self.change_license_settings(id, &[LicenseSetting::Redeemable(false)]);
         }

@@ -80,6 +80,7 @@ impl Ledger {
             PlanSetting::Activation(activation) => {
                 after.check_units_are_floating()?;
                 after.check_terms(self.terms_after(plan)?)?;
+                self.check_free_plan(plan, after)?;
                 match plan {
                     Write::Update(update) => self.check_plan_keeps_kind(update.id, activation.as_ref()),
                     Write::Create(_) => Ok(()),
@@ -95,6 +96,7 @@ impl Ledger {
                 after.check_meters(self.terms_after(plan)?)?;
                 self.check_licenses_for_meters(plan.id(), after)
             }
+            PlanSetting::FallsBackTo(_) => self.check_free_plan(plan, after),
             PlanSetting::OfflineStart(_) => after.check_offline_start(self.terms_after(plan)?),
             PlanSetting::RefusesChosenFingerprints(_)
             | PlanSetting::UpdatesDays(None)
@@ -119,8 +121,12 @@ impl Ledger {
 
     pub(crate) fn put_plan_settings(&mut self, plan: PlanId, settings: PlanSettings) {
         let in_list = self.supports(Feature::SettingLists);
+        let changes_ends = settings.falls_back_to.is_some() != self.plan_settings(plan).falls_back_to.is_some();
         self.catalogue.settings.put_plan(plan, settings, in_list);
         self.catalogue.merge_units_of_plan(plan);
+        if changes_ends {
+            self.catalogue.schedule_ends();
+        }
     }
 
     fn create_plan(&mut self, create: &CreatePlan) -> Result<Outcome, Rejection> {

@@ -8,12 +8,13 @@ use crate::by_hash::ByHash;
 use crate::catalogue::state::settings::Settings;
 use crate::catalogue::state::temporary::Temporary;
 use crate::catalogue::{
-    Customer, Dates, Entitlements, License, Move, Plan, PlanSettings, Product, ResolvedLicense, SeatLimit, json_bytes,
-    merge,
+    Customer, Dates, Entitlements, FirstUse, License, LicenseStatus, Move, Plan, PlanSettings, Product,
+    ResolvedLicense, SeatLimit, json_bytes, merge,
 };
 use crate::id::{CustomerId, LicenseId, PlanId, ProductId, SecretHash};
 use crate::row::rows::Rows;
 use crate::row::{LoadError, RowKey, Table};
+use crate::schedule::Schedule;
 use crate::time::At;
 
 /// Products, plans, customers and licenses.
@@ -29,6 +30,8 @@ pub(crate) struct Catalogue {
     index: Index,
     /// For each license that has units beyond its plan's: the plan's settings with those units merged in.
     with_units: BTreeMap<LicenseId, PlanSettings>,
+    /// The ends of the licenses that a free plan may follow.
+    pub(crate) ends: Schedule,
 }
 
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -166,6 +169,38 @@ impl Catalogue {
         rows.filter_map(|row| self.merged(row.license)).collect()
     }
 
+    /// Updates a license's entry in [`Self::ends`], after its row or its settings have changed.
+    pub(crate) fn schedule_end(&mut self, license: LicenseId) {
+        let end = self.licenses.get(license).and_then(|row| self.end_before_free(row));
+        self.ends.set(license, end);
+    }
+
+    /// Builds [`Self::ends`] again, after a plan has got or lost its free plan.
+    pub(crate) fn schedule_ends(&mut self) {
+        self.ends = self.ends_of_rows();
+    }
+
+    fn ends_of_rows(&self) -> Schedule {
+        let falls_back = |plan| self.settings.of_plan(plan).falls_back_to.is_some();
+        if !self.settings.plan_ids().any(falls_back) {
+            return Schedule::default();
+        }
+        Schedule::of((self.licenses.iter()).filter_map(|row| Some((row.id, self.end_before_free(row)?))))
+    }
+
+    fn end_before_free(&self, license: &License) -> Option<At> {
+        self.settings.of_plan(license.plan).falls_back_to?;
+        let is_open = license.status == LicenseStatus::Active && !self.waits_for_buyer(license.id);
+        let declined = self.settings.listed(license.id).expired_at;
+        (self.usable_until(license)).filter(|end| is_open && declined != Some(*end))
+    }
+
+    /// Whether a license is a key of a batch that nobody has redeemed, or whose updates have not begun.
+    pub(crate) fn waits_for_buyer(&self, license: LicenseId) -> bool {
+        let settings = self.settings.listed(license);
+        settings.redeemable || matches!(settings.first_use, Some(FirstUse::Waiting { updates: Some(_) }))
+    }
+
     /// Like `terms`, but panics if the license does not exist.
     pub(crate) fn known_terms(&self, license: LicenseId) -> ResolvedLicense<'_> {
         self.terms(license)
@@ -231,6 +266,7 @@ impl Catalogue {
         let id = license.id;
         self.licenses.put(license);
         self.merge_units(id);
+        self.schedule_end(id);
     }
 
     /// Builds the indexes from loaded rows and checks that the rows are consistent.
@@ -252,6 +288,7 @@ impl Catalogue {
         self.index = self.index_of_rows();
         self.settings.build_index();
         self.with_units = self.merged_of_rows();
+        self.schedule_ends();
         let references = self
             .customers
             .iter()
@@ -279,6 +316,7 @@ impl Catalogue {
     pub(crate) fn index_follows_rows(&self) -> bool {
         self.index == self.index_of_rows()
             && self.with_units == self.merged_of_rows()
+            && self.ends == self.ends_of_rows()
             && self.temporary.index_follows_rows()
             && self.settings.index_follows_rows()
     }

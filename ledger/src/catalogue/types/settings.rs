@@ -128,6 +128,8 @@ settings! {
     ComputersPerUser(computers_per_user: Option<u32>) needs SystemUsers;
     /// The meters by name.
     Meters(meters: Meters) needs Meters;
+    /// The free plan that a license gets when it has ended.
+    FallsBackTo(falls_back_to: Option<PlanId>) needs Sales;
 }
 
 settings! {
@@ -161,6 +163,8 @@ settings! {
     PeriodStarts(period_starts: PeriodStarts) needs Meters;
     /// The end of the updates that began with the first use. Any other end was chosen by a person or a sale.
     FirstUpdatesUntil(first_updates_until: Option<At>) needs LaggingUpdates;
+    /// The end at which the license did not get the free plan that follows its own.
+    ExpiredAt(expired_at: Option<At>) needs Sales;
 }
 
 impl PlanSettings {

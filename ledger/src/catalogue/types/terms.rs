@@ -6,6 +6,10 @@ use crate::activation::{Activation, ActivationTerms};
 use crate::catalogue::{Dates, Entitlements, License, Plan, PlanSettings, Product, SeatLimit};
 use crate::time::{At, Span};
 
+/// How long a token or a permit outlasts a license that a free plan may follow. The application calls in that time,
+/// and continues with the free plan instead of losing its seat.
+pub const FALLS_BACK_WITHIN: Span = Span::from_secs(60);
+
 /// A license with everything that is needed to grant its seats.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ResolvedLicense<'a> {
@@ -37,6 +41,16 @@ impl ResolvedLicense<'_> {
         self.license.expires_at.map(|end| end.after(self.dates.late))
     }
 
+    /// The latest end of the license's tokens and permits.
+    pub(crate) fn signed_until(&self) -> Option<At> {
+        let end = self.usable_until()?;
+        Some(
+            self.settings
+                .falls_back_to
+                .map_or(end, |_| end.after(FALLS_BACK_WITHIN)),
+        )
+    }
+
     /// The term of each machine, if the license is a trial.
     pub(crate) fn trial(&self) -> Option<Span> {
         self.activation?.trial
@@ -49,7 +63,7 @@ impl ResolvedLicense<'_> {
     /// When a machine that calls at `at` must stop unless it calls again; `None`: never.
     pub(crate) fn runs_until(&self, row: &Activation, at: At) -> Option<At> {
         let offline = self.activation_terms().offline_for.map(|span| at.after(span));
-        [offline, self.usable_until(), row.trial_ends_at]
+        [offline, self.signed_until(), row.trial_ends_at]
             .into_iter()
             .flatten()
             .min()

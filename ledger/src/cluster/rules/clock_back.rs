@@ -60,6 +60,7 @@ impl Ledger {
         self.clock_lag.remove(());
         self.return_granted_additions();
         self.return_lapsed();
+        self.return_paid_plans();
     }
 
     /// The earliest date on which session time can reach a deadline. No token is valid beyond the deadline of its seat,

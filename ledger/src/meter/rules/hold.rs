@@ -31,6 +31,7 @@ const OUT_OF_DATE: &str = "the hold has had a report with this or a higher seque
 
 impl Ledger {
     pub(crate) fn open_hold(&mut self, open: &OpenHold) -> Result<Outcome, Rejection> {
+        self.settle_sale(open.license);
         let (holder, computer) = self.check_spender(open.license, open.spender, &open.meter)?;
         if self.meters.holds.contains(open.hold) {
             return Err(already_exists(Kind::Hold, "id"));
@@ -87,6 +88,7 @@ impl Ledger {
 
     pub(crate) fn spend(&mut self, spend: &Spend) -> Result<Outcome, Rejection> {
         check_amount("amount", spend.amount)?;
+        self.settle_sale(spend.license);
         self.check_spender(spend.license, spend.spender, &spend.meter)?;
         self.check_free(&self.draft_now(spend.license, &spend.meter).0, spend.amount)?;
         let mut draft = self.draft(spend.license, &spend.meter);

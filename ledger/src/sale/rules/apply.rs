@@ -7,7 +7,8 @@ use crate::meter::Period;
 use crate::outcome::Rejection;
 use crate::reject::not_allowed;
 use crate::sale::{
-    Adoption, Cause, GivenUpdates, PaidFor, Payment, Purchases, Sale, Seller, Sold, Statement, Statements, Suspension,
+    Adoption, Cause, GivenUpdates, PaidFor, Payment, Purchases, Reduction, Sale, Seller, Sold, Statement, Statements,
+    Suspension,
 };
 use crate::time::{At, Span};
 use crate::validate::{self, invalid};
@@ -63,13 +64,26 @@ impl Statements {
             Statement::NewPeriod => self
                 .periods
                 .begin(&[Period::Day, Period::Month, Period::Year], now, origin, now),
+            Statement::Reduction(next) => self.next = next.map(|it| it.checked(self.sale)).transpose()?.map(Box::new),
+            Statement::Contested(is_contested) => self.is_contested = is_contested,
+            Statement::FallBack => {}
         }
         Ok(())
     }
 
+    /// Makes the reduction that waits a part of the sale, if its date has come.
+    pub(super) fn reduce(&mut self, context: Context<'_>) {
+        if let Some(next) = self.next.take_if(|next| next.at <= context.now) {
+            let (plan, seats, sale) = (next.plan, next.seats, self.sale);
+            self.change_sold(context, |it| {
+                it.replace_sale(Sale { plan, seats, ..sale }, false, context);
+            });
+        }
+    }
+
     /// The plan, the seats and the updates that the license has.
     fn present(&self) -> Sold {
-        let terms = self.terms();
+        let terms = self.paid_terms();
         Sold {
             plan: terms.plan,
             seats: terms.seats,
@@ -83,7 +97,7 @@ impl Statements {
         }
         if !self.has_sale(sale, context) {
             self.replace_sale(sale, true, context);
-            self.purchases = None;
+            (self.purchases, self.next) = (None, None);
             self.change_gifts(|gifts| (gifts.plan, gifts.seats, gifts.updates) = (None, None, None));
         }
         self.periods.follow(sale, context.now);
@@ -268,8 +282,9 @@ impl Statements {
 
     /// Takes over a sale from before cluster version 6. The terms stay the same.
     fn adopt(&mut self, adoption: &Adoption, context: Context<'_>) -> Result<(), Rejection> {
-        let (present, terms, now) = (self.present(), self.terms(), context.now);
+        let (present, terms, now) = (self.present(), self.paid_terms(), context.now);
         let end = terms.expires_at.unwrap_or(At::MAX);
+        self.next = None;
         (self.sale, self.given, self.worked_until) = (adoption.sale.checked()?, None, At::default());
         let purchases = adoption.purchases.or(self.purchases.as_deref().copied());
         self.buy_more(purchases.unwrap_or_default(), context)?;
@@ -314,6 +329,16 @@ impl Sale {
                 "renews",
                 "only a running sale with an end can renew".to_owned(),
             ));
+        }
+        Ok(self)
+    }
+}
+
+impl Reduction {
+    fn checked(self, sale: Sale) -> Result<Self, Rejection> {
+        validate::optional(self.seats.as_ref(), |seats| validate::seats("seats", *seats))?;
+        if sale.seller != Seller::Subscription {
+            return Err(not_allowed("only a reduction of a subscription can wait"));
         }
         Ok(self)
     }

@@ -7,6 +7,7 @@ use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Rejection};
 use crate::reject::not_found;
+use crate::site::rules::handover::at_site_key;
 use crate::write::Write;
 
 impl Ledger {
@@ -52,8 +53,14 @@ impl Ledger {
         if let Some(row) = self.sharing.licenses.get(id) {
             copy.sharing.licenses.put(row.clone());
         }
-        if let Some(row) = self.sales.statements.get(id) {
-            copy.sales.statements.put(row.clone());
+        if let Some(statements) = self.sales.stored(id) {
+            copy.sales.put(id, statements.clone());
+        }
+        // These decide whether the license may fall back.
+        let owner = (terms.license.customer, terms.product.id);
+        copy.sales.free.extend(self.sales.free_of(owner).map(|it| (owner, it)));
+        if let Some(marker) = self.documents.get(at_site_key(id)) {
+            copy.documents.put(marker.clone());
         }
         if let Some(row) = self.last_change(id) {
             copy.sales.last_changes.put(row.clone());

@@ -14,6 +14,9 @@ impl Ledger {
         let dates = self.catalogue.own_dates(license.id);
         let stored = self.sales.stored(license.id).cloned();
         let mut statements = stored.unwrap_or_else(|| self.statements_of_row(license, dates));
+        if statements.free.is_some() {
+            return statements;
+        }
         // A first use, a clock's correction and a site's grant change the row itself, so it has what staff keep.
         let present = Sale::of_row(license, dates);
         if statements.is_only_staffs() {
@@ -30,9 +33,11 @@ impl Ledger {
         let license = self.license(license).ok_or(not_found(Kind::License))?;
         let mut statements = self.statements(license);
         self.apply_statements(license, Some(self.origin_of(license)), &mut statements, further)?;
+        self.follow_end(license, &mut statements, &mut license.entitlements.clone());
         Ok(statements)
     }
 
+    /// Applies statements, and then the reduction if it is due.
     pub(super) fn apply_statements(
         &self,
         license: &License,
@@ -47,7 +52,11 @@ impl Ledger {
             has_meters: !self.plan_settings(license.plan).meters.is_empty(),
             seats_of: &|plan| self.plan(plan).map_or(0, |plan| plan.terms.seats),
         };
-        further.iter().try_for_each(|it| statements.apply(it, context))
+        for statement in statements.without_free_values(further)? {
+            statements.apply(statement, context)?;
+        }
+        statements.reduce(context);
+        Ok(())
     }
 
     /// The causes for which a license is suspended, those of staff first.

@@ -32,7 +32,7 @@ impl Ledger {
     ) -> Result<Outcome, Rejection> {
         let license = self.standing_license(id)?;
         check_version(Kind::License, if_version, license.version)?;
-        let last = self.last_change(id).cloned().ok_or_else(|| {
+        let mut last = self.last_change(id).cloned().ok_or_else(|| {
             not_allowed(
                 "there is nothing to undo: only the last change of a license can be undone, if staff made it recently; \
                  set the earlier values instead",
@@ -43,7 +43,7 @@ impl Ledger {
             ..UpdateLicense::unchanged(id, None)
         };
         let (dates, before) = (self.catalogue.own_dates(id), self.statements(&license));
-        let put = Write::Update(update).into();
+        let put = self.with_free_plan(&license, Write::Update(update).into(), &mut last.statements);
         let change = Change::new(license, dates, &put, before, last.statements, last.term);
         let mut effects = change.effects();
         if effects.is_empty() {

@@ -11,9 +11,7 @@ use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{check_version, not_allowed};
-use crate::sale::{
-    Cause, LastChange, STATEMENTS_MAX, Sale, Seller, StateLicense, Statement, Statements, StatementsOfLicense,
-};
+use crate::sale::{Cause, LastChange, STATEMENTS_MAX, Sale, Seller, StateLicense, Statement, Statements};
 use crate::validate;
 use crate::write::Write;
 
@@ -103,17 +101,16 @@ impl Ledger {
             by_staff.extend((given.late != dates.late).then_some(Statement::Late(given.late)));
         }
         let mut after = before.clone();
-        for further in [&by_staff, statements] {
-            self.apply_statements(&license, origin, &mut after, further)?;
-        }
+        by_staff.extend_from_slice(statements);
+        self.apply_statements(&license, origin, &mut after, &by_staff)?;
         // An end replaces a term from first use. The periods still count from that use.
-        let sets_end = |it: &Statement| matches!(it, Statement::End(_) | Statement::Extend { .. });
-        let keeps_term = after.sale.seller == Seller::Staff && !statements.iter().any(sets_end);
+        let keeps_term = after.sale.seller == Seller::Staff && !statements.iter().any(Statement::sets_end);
         if let Some(started_at) = dates.term.and_then(|term| term.started_at).filter(|_| !keeps_term) {
             after.periods.keep_origin(started_at);
         }
         let term = dates.term.filter(|_| keeps_term);
-        Ok(Change::new(license, dates, put, before, after, term))
+        let put = self.with_free_plan(&license, put.clone(), &mut after);
+        Ok(Change::new(license, dates, &put, before, after, term))
     }
 
     fn check_seller(
@@ -125,7 +122,12 @@ impl Ledger {
         if self.site().is_some() {
             return Err(not_allowed("a site has only the pools of its grant"));
         }
-        let plans = [Some(after.sale.plan), after.purchases.as_ref().and_then(|it| it.plan)];
+        let (bought, next) = (after.purchases.as_ref(), after.next.as_ref());
+        let plans = [
+            Some(after.sale.plan),
+            bought.and_then(|it| it.plan),
+            next.map(|it| it.plan),
+        ];
         (plans.into_iter().flatten()).try_for_each(|plan| self.check_same_product(license.plan, plan))?;
         self.check_kind_stays(&put.clone().into())
     }
@@ -224,8 +226,7 @@ impl Ledger {
             let mut statements = Statements::new(Sale::of_row(license, Dates::default()));
             (statements.suspensions, statements.periods) = (stored.suspensions, stored.periods);
             (statements.suspensions).retain(|it| !(it.cause == Cause::NotGranted && it.is_overridden));
-            let license = license.id;
-            self.sales.statements.put(StatementsOfLicense { license, statements });
+            self.sales.put(license.id, statements);
         }
     }
 
@@ -233,10 +234,10 @@ impl Ledger {
     fn store_statements(&mut self, license: LicenseId, statements: Statements) {
         self.forget_released_starts(license);
         self.sales.last_changes.remove(license);
-        self.sales.statements.remove(license);
+        self.sales.remove(license);
         let has_cause = statements.suspensions.iter().any(|it| it.cause != Cause::Staff);
         if has_cause || statements != self.statements(self.catalogue.known_terms(license).license) {
-            self.sales.statements.put(StatementsOfLicense { license, statements });
+            self.sales.put(license, statements);
         }
     }
 
@@ -322,6 +323,9 @@ impl Change {
                 effects.push(Command::ReinstateLicense { license });
             }
             _ => {}
+        }
+        if self.before.free.is_none() && self.after.free.is_some() {
+            effects.push(StateLicense::new(license, None, vec![Statement::FallBack]).into());
         }
         effects
     }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::catalogue::{PutLicense, UpdateLicense};
 use crate::id::{LicenseId, PlanId};
-use crate::sale::{Cause, PaidFor, Payment, Purchases, Sale};
+use crate::sale::{Cause, PaidFor, Payment, Purchases, Reduction, Sale};
 use crate::time::{At, Span};
 use crate::write::Write;
 
@@ -69,6 +69,14 @@ pub enum Statement {
     Extend { until: At, by: PaidFor },
     /// Staff begin a new day, month and year of the meters now.
     NewPeriod,
+
+    /// The subscription's reduction that waits, if it has one. It must come after the sale.
+    Reduction(Option<Reduction>),
+    /// Whether a payment is disputed, was charged back, or was refunded and revokes the license.
+    Contested(bool),
+    /// In the audit log: the license has got the free plan. As a statement it changes nothing, because that follows
+    /// from the time.
+    FallBack,
 }
 
 impl Statement {
@@ -82,12 +90,18 @@ impl Statement {
                 | Self::Purchases(_)
                 | Self::UpgradedFrom(_)
                 | Self::Adopt(_)
+                | Self::Reduction(_)
+                | Self::Contested(_)
         )
     }
 
     /// Whether a person has decided this.
     pub(crate) const fn is_staffs(&self) -> bool {
-        !self.is_sellers() && !matches!(self, Self::Suspended(..))
+        !self.is_sellers() && !matches!(self, Self::Suspended(..) | Self::FallBack)
+    }
+
+    pub(crate) const fn sets_end(&self) -> bool {
+        matches!(self, Self::End(_) | Self::Extend { .. })
     }
 }
 

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::catalogue::{Dates, License, LicenseStatus};
-use crate::id::PlanId;
+use crate::catalogue::{Dates, Entitlements, License, LicenseStatus};
+use crate::id::{CustomerId, PlanId, ProductId};
 use crate::sale::{PaidTime, Periods, Suspension};
 use crate::time::{At, Span};
 
@@ -53,6 +53,26 @@ impl Sale {
             is_returned: false,
         }
     }
+}
+
+/// The plan and the seats that a subscription has from the end of its paid period.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Reduction {
+    pub at: At,
+    pub plan: PlanId,
+    /// `None` for the seats of the plan.
+    pub seats: Option<u32>,
+}
+
+/// The free plan that a license has because it has ended. The other statements stay as they are.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Free {
+    pub plan: PlanId,
+    /// No other license of this customer and product falls back.
+    pub owner: (CustomerId, ProductId),
+    pub updates_until: Option<At>,
+    /// The license's own entitlements. They return with its paid plan.
+    pub entitlements: Entitlements,
 }
 
 /// What was bought in addition to the base sale.
@@ -136,6 +156,11 @@ pub struct Statements {
     /// At most one for each cause, in the order of the causes.
     pub suspensions: Vec<Suspension>,
     pub periods: Periods,
+    /// The reduction that waits.
+    pub next: Option<Box<Reduction>>,
+    /// Whether a dispute or a revocation excludes the free plan.
+    pub is_contested: bool,
+    pub free: Option<Box<Free>>,
 }
 
 /// The values of a license that follow from its statements.
@@ -160,6 +185,9 @@ impl Statements {
             worked_until: At::default(),
             suspensions: Vec::new(),
             periods: Periods::default(),
+            next: None,
+            is_contested: false,
+            free: None,
         }
     }
 
@@ -210,11 +238,17 @@ impl Statements {
         if is_over { Span::default() } else { gifts.late }
     }
 
+    /// The license's end with its late period. A free plan follows then.
+    pub fn works_until(&self) -> At {
+        self.end().after(self.late())
+    }
+
     /// The time that decides which periods of meters begin. An end that staff have set counts as paid.
     pub fn paid_time(&self) -> PaidTime {
+        let endless = self.free.as_ref().map(|_| At::MAX);
         PaidTime {
-            paid_until: self.gifts().end.unwrap_or(self.sale.paid_until),
-            works_until: self.end().after(self.late()),
+            paid_until: endless.or(self.gifts().end).unwrap_or(self.sale.paid_until),
+            works_until: endless.unwrap_or_else(|| self.works_until()),
             renews: self.sale.renews,
         }
     }
@@ -226,6 +260,21 @@ impl Statements {
 
     /// Computes the license.
     pub fn terms(&self) -> Terms {
+        let paid = self.paid_terms();
+        match &self.free {
+            None => paid,
+            Some(free) => Terms {
+                plan: free.plan,
+                seats: None,
+                expires_at: None,
+                updates_until: free.updates_until,
+                ..paid
+            },
+        }
+    }
+
+    /// Computes the license as it is without a free plan.
+    pub fn paid_terms(&self) -> Terms {
         let (sold, gifts) = (self.sold(), self.gifts());
         let updates_until = match gifts.updates {
             None => sold.updates_until,

@@ -43,7 +43,9 @@ fn additions(ledger: &Ledger, license: LicenseId) -> Vec<(Counter, At, i64)> {
     let units = units
         .iter()
         .map(|it| (Counter::Unit(Arc::clone(&it.unit)), it.until, it.count.into()));
-    units.chain(extra).collect()
+    let reduced = ledger.license(license).and_then(|it| ledger.seats_lost(it));
+    let reduced = reduced.map(|(at, seats)| (Counter::Seats, at, seats.into()));
+    units.chain(extra).chain(reduced).collect()
 }
 
 fn loan_fits(ledger: &Ledger, loan: &Session) -> bool {

@@ -2,7 +2,7 @@
 
 use crate::activation::invariants::{is_beyond_seats, is_stopped};
 use crate::catalogue::OldKey;
-use crate::catalogue::invariants::dates::is_usable;
+use crate::catalogue::invariants::dates::{is_usable, last_signed};
 use crate::command::Command;
 use crate::invariants::broken::{Verdict, require};
 use crate::invariants::step::Step;
@@ -137,7 +137,7 @@ pub(crate) fn released_once(step: Step<'_>) -> Verdict {
 }
 
 /// TokenEndsFirst: a token expires before its session does. The grace period does not end before the token expires.
-/// Neither lasts beyond the license's end plus its late period.
+/// Neither lasts beyond [`last_signed`].
 pub(crate) fn token_ends_first(step: Step<'_>) -> Verdict {
     let grants: Vec<_> = match &step.applied.outcome {
         Outcome::Granted(allowance) => vec![allowance],
@@ -155,9 +155,7 @@ pub(crate) fn token_ends_first(step: Step<'_>) -> Verdict {
         let is_valid = token < session.deadline.since(step.after.session_time())
             && allowance.grace_until >= allowance.token_until
             && allowance.grace_until == session.grace_until
-            && allowance
-                .license_until
-                .is_none_or(|end| allowance.grace_until <= end.after(step.after.dates(allowance.license).late));
+            && allowance.grace_until <= last_signed(step.after, allowance.license);
         require("TokenEndsFirst", is_valid, || format!("{allowance:?} for {session:?}"))?;
     }
     Ok(())

@@ -1,5 +1,5 @@
-//! The server cannot take back a loan or a permit. If one needs extra seats or additions, it must therefore end when
-//! these do.
+//! The server cannot take back a loan or a permit. If one needs extra seats, additions, or seats that a waiting
+//! reduction removes, it must therefore end when these do.
 
 use std::cmp::Reverse;
 
@@ -29,7 +29,10 @@ impl Ledger {
             return None;
         }
         let is_beyond = |seats| (self.first_beyond(row.license, seats)).is_some_and(|first| first <= row.no);
-        if let Some(until) = self.over_seats_until(terms).filter(|_| is_beyond(terms.limit())) {
+        if let Some(until) = self
+            .over_seats_until(terms)
+            .filter(|_| self.surplus(row.license).contains(row))
+        {
             return Some(self.meta.at.after(until.since(self.meta.session_time)));
         }
         let reductions = self.reductions(terms, &Counter::Seats);
@@ -109,7 +112,9 @@ impl Ledger {
 
     fn own_additions(&self, license: LicenseId, counter: &Counter) -> Vec<(At, u32)> {
         if *counter == Counter::Seats {
-            return Vec::from_iter(self.extra_seats(license).map(|extra| (extra.until, extra.seats)));
+            let extra = self.extra_seats(license).map(|extra| (extra.until, extra.seats));
+            let reduced = self.license(license).and_then(|license| self.seats_lost(license));
+            return extra.into_iter().chain(reduced).collect();
         }
         let additions = self.current_units(license).additions.into_iter();
         let of_unit = additions.filter(|it| *it.unit == *counter.name());

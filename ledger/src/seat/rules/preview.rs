@@ -42,6 +42,9 @@ impl Ledger {
 
     fn preview_new(&self, request: &SeatRequest<'_>) -> Result<Preview, Rejection> {
         self.check_request(request)?;
+        if self.is_sale_due(request.license) {
+            return Ok(Preview::Undecided);
+        }
         let has_overdue = self.has_overdue(request.license);
         match self.repeated(request) {
             // The session that uses this request id may have expired. Applying the command would end it first, so the

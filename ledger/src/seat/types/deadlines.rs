@@ -49,7 +49,7 @@ impl Until {
         at: At,
         now: SessionTime,
     ) -> Self {
-        let end = activation.map_or(terms.usable_until(), |row| terms.runs_until(row, at));
+        let end = activation.map_or(terms.signed_until(), |row| terms.runs_until(row, at));
         Self::of(&terms.plan.terms, end, at, now)
     }
 

@@ -8,13 +8,18 @@ use crate::reject::{not_allowed, not_found};
 use crate::site::AT_SITE;
 use crate::version::Feature;
 
+/// The key of the document that marks a license as granted to a site.
+pub(crate) const fn at_site_key(license: LicenseId) -> DocumentKey {
+    DocumentKey {
+        collection: AT_SITE,
+        id: DocumentId::from_bytes(*license.as_bytes()),
+    }
+}
+
 impl Ledger {
     /// Whether a license is granted to a site.
     pub fn is_at_site(&self, license: LicenseId) -> bool {
-        self.documents.contains(DocumentKey {
-            collection: AT_SITE,
-            id: DocumentId::from_bytes(*license.as_bytes()),
-        })
+        self.documents.contains(at_site_key(license))
     }
 
     /// Rejects a new session of a license that is unknown or granted to a site.

@@ -304,6 +304,7 @@ impl PlanFields {
             offline_start: self.offline_start.unwrap_or(before.offline_start),
             refuses_chosen_fingerprints: activation.is_none() && refuses.unwrap_or(before.refuses_chosen_fingerprints),
             updates_days: self.updates_days.clone().apply(before.updates_days),
+            falls_back_to: before.falls_back_to,
             additions: before.additions.clone(),
             computers_per_user: self.computers_per_user.clone().apply(before.computers_per_user),
             meters: self.meters.as_ref().map_or(&before.meters, |body| &body.0).clone(),

@@ -1,5 +1,4 @@
-//! Words the statements about a license that have changed none of its values. Other statements are recorded as their
-//! effects.
+//! Words the statements about a license that the audit log has. Most statements are recorded as their effects instead.
 
 use ledger::sale::{Cause, StateLicense, Statement};
 
@@ -14,6 +13,7 @@ pub(super) fn stated(state: &StateLicense) -> String {
 fn worded(statement: &Statement) -> Option<String> {
     Some(match *statement {
         Statement::NewPeriod => "a new period of the meters began".to_owned(),
+        Statement::FallBack => "the license has ended, and has the free plan that follows".to_owned(),
         Statement::Reinstate { .. } => "the suspensions by staff were lifted, and another remains".to_owned(),
         Statement::Suspended(cause, is_suspended) => {
             let cause = match cause {

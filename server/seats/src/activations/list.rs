@@ -3,6 +3,7 @@
 use axum::Json as Answer;
 use axum::extract::State;
 use ledger::Ledger;
+use ledger::activation::Surplus;
 use ledger::activation::{Activation as Row, Mover};
 use ledger::id::ActivationNo;
 use ledger::time::{At, Span};
@@ -40,7 +41,7 @@ pub(crate) struct Activation {
 }
 
 impl Activation {
-    pub(super) fn of(row: &Row, first_beyond: Option<ActivationNo>) -> Self {
+    pub(super) fn of(row: &Row, surplus: Surplus) -> Self {
         let client = row.client.as_deref();
         Self {
             machine: Machine::of(row),
@@ -48,7 +49,7 @@ impl Activation {
             version: client.and_then(|client| client.version.as_deref()).map(str::to_owned),
             permit_until: (row.permit_until < At::MAX).then_some(Timestamp(row.permit_until)),
             trial_ends_at: row.trial_ends_at.map(Timestamp),
-            is_beyond_seats: first_beyond.is_some_and(|first| first <= row.no),
+            is_beyond_seats: surplus.contains(row),
             by_file: row.return_hash.is_some(),
         }
     }
@@ -95,7 +96,7 @@ pub(super) async fn list_activations(
     let after = read_cursor(query.cursor.as_deref(), ActivationNo::from_name)?;
     let search = query.search.as_deref().unwrap_or_default();
     let matches = matching(search);
-    let beyond = api.cluster().ledger(|ledger| ledger.first_beyond_seats(license));
+    let beyond = api.cluster().ledger(|ledger| ledger.surplus(license));
     let page = fill(
         &api,
         query.limit,

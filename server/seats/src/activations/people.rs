@@ -39,12 +39,7 @@ fn check_has_activations(api: &Api, license: LicenseId) -> Result<(), ApiError> 
 }
 
 fn shown(api: &Api, license: LicenseId, no: ActivationNo) -> Result<Activation, ApiError> {
-    let shown = |ledger: &Ledger| {
-        Some(Activation::of(
-            ledger.activation(license, no)?,
-            ledger.first_beyond_seats(license),
-        ))
-    };
+    let shown = |ledger: &Ledger| Some(Activation::of(ledger.activation(license, no)?, ledger.surplus(license)));
     api.cluster().ledger(shown).ok_or_else(|| not_found(Kind::Activation))
 }
 
