@@ -42,6 +42,7 @@ mod queue;
 mod received;
 pub mod reconcile;
 pub mod record;
+mod reduction;
 pub mod refusal;
 pub mod released;
 pub mod sample;

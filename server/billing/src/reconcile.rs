@@ -19,10 +19,11 @@ use crate::offer::{is_whole_plan, plan_of};
 use crate::one_time;
 use crate::price::Price;
 use crate::record::{LicenseSource, Record, Sale, Standing};
+use crate::reduction::Paid;
 use crate::settings::Policy;
 use crate::statement::Statement;
 use crate::stripe::objects::{CLUSTER, CUSTOMER, LICENSE, REPLACES, Subscription, TERM_END, Time, is_final};
-use crate::terms::{PLAN_SEATS, PaidTerms, can_continue, can_move, is_sellable, same_product};
+use crate::terms::{PLAN_SEATS, PaidTerms, can_continue, can_move, is_sellable, own_seats, same_product};
 use crate::version_5::terms::Starts;
 use crate::wanted::{Arrears, State, wanted};
 use crate::{key, notices, released, sold, version_5};
@@ -221,6 +222,8 @@ impl Run {
             amount_due: self.statement.as_ref().map_or(0, |statement| statement.payable),
             waived_until: before.waived_until.max(waived),
             concern: None,
+            paid: (item.filter(|_| ledger.supports(Feature::Sales)))
+                .and_then(|it| Paid::of(subscription, it, ledger.at())),
             collected: (self.statement.as_ref())
                 .map_or(&before.collected, |statement| &statement.collected)
                 .clone(),
@@ -271,6 +274,7 @@ impl Run {
             first => (first, first),
         };
         let (plan, seats) = paid_for(ledger, before, &item.price.id, plan, bought);
+        let (plan, seats, next) = until_reduction(ledger, record.paid.as_ref(), plan, seats);
         record.paid_until = wanted.paid_until;
         record.first_payment_at = term_end.filter(|end| wanted.paid_until <= Some(*end));
         record.has_paid = wanted.paid_until.is_some() && bills.iter().any(Bill::is_revenue);
@@ -299,6 +303,8 @@ impl Run {
             updates_until: None,
             block: wanted.block,
             is_disputed: wanted.is_disputed,
+            has_dispute: lost > 0 || bills.iter().any(|bill| bill.payment == Payment::Disputed),
+            next,
         })
     }
 
@@ -355,6 +361,26 @@ impl Run {
             _ => Some(kept),
         }
     }
+}
+
+/// The plan and the seats that are `paid`, and the reduction to the ordered ones that waits.
+fn until_reduction(
+    ledger: &Ledger,
+    paid: Option<&Paid>,
+    plan: PlanId,
+    seats: u32,
+) -> (PlanId, u32, Option<sale::Reduction>) {
+    let paid = paid.and_then(|paid| Some((paid, plan_of(ledger, &paid.price)?)));
+    let Some((paid, paid_plan)) = paid.filter(|(_, paid_plan)| can_move(ledger, *paid_plan, plan)) else {
+        return (plan, seats, None);
+    };
+    let (at, seats) = (paid.until, own_seats(seats));
+    let paid_seats = if is_whole_plan(ledger, &paid.price) {
+        PLAN_SEATS
+    } else {
+        paid.seats
+    };
+    (paid_plan, paid_seats, Some(sale::Reduction { at, plan, seats }))
 }
 
 /// The ordered plan and seats, without the changes that were not paid for.

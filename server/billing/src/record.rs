@@ -15,6 +15,7 @@ use crate::collected::Collected;
 use crate::days;
 use crate::one_time::payment::Payment;
 use crate::price::Price;
+use crate::reduction::Paid;
 use crate::settings::OnRefund;
 use crate::stripe::objects::is_final;
 use crate::wanted::{Block, State};
@@ -121,6 +122,9 @@ pub struct Record {
     /// Whether Stripe is the seller. Stored since cluster version 6.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_managed: bool,
+    /// While a reduction waits: what is paid. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) paid: Option<Paid>,
     /// The current status and state.
     pub standing: Standing,
     /// The history of `standing`, with the time when each value was first seen, newest first.
@@ -418,7 +422,9 @@ impl Sale {
         let mut stored = documents::get::<Self>(ledger, Self::id(license))?;
         if let Some(((plan, end), license)) = stored.value.free.zip(ledger.license(license))
             && license.plan != plan
-            && (end.is_none() || license.expires_at != end)
+            && let paid = ledger.statements(license).paid_terms()
+            && paid.plan != plan
+            && (end.is_none() || paid.expires_at != end)
         {
             stored.value.origin = LicenseSource::Manual;
         }

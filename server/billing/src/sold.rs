@@ -31,6 +31,10 @@ pub(crate) fn next_change(
 ) -> Option<LicenseChange> {
     statements.push(Statement::Suspended(Cause::Paused, terms.block == Some(Block::Paused)));
     statements.push(Statement::Suspended(Cause::Disputed, terms.is_disputed));
+    statements.push(Statement::Contested(
+        terms.has_dispute || terms.block == Some(Block::Refunded),
+    ));
+    statements.push(Statement::Reduction(terms.next));
     let Some(license) = ledger.license(id) else {
         let create = CreateLicense {
             starts_at: Some(ledger.at()),

@@ -4,7 +4,7 @@ use ledger::Ledger;
 use ledger::catalogue::{CreateLicense, Dates, License, LicenseSetting, PutLicense};
 use ledger::document::LicenseChange;
 use ledger::id::{CustomerId, LicenseId, PlanId};
-use ledger::sale::Purchases;
+use ledger::sale::{Purchases, Reduction};
 use ledger::time::At;
 use ledger::write::Write;
 
@@ -36,6 +36,10 @@ pub(crate) struct PaidTerms {
     pub(crate) block: Option<Block>,
     /// Whether a dispute suspends the license, also if `block` is another one.
     pub(crate) is_disputed: bool,
+    /// Whether a payment is disputed or was charged back, also if the license works.
+    pub(crate) has_dispute: bool,
+    /// The reduction that waits.
+    pub(crate) next: Option<Reduction>,
 }
 
 pub(crate) fn same_product(ledger: &Ledger, one: PlanId, other: PlanId) -> bool {

@@ -23,9 +23,11 @@ use super::losses::ChangeLosses;
 use super::order::quantity;
 use super::state::BillingApi;
 use super::used_allowance::{self, AllowanceChange};
+use super::waiting::{self, ChangeWaits};
 use crate::offer::{Offer, OfferKind, plan_of};
 use crate::price::Price;
 use crate::record::Record;
+use crate::reduction;
 use crate::stripe::client::{Form, Stripe};
 use crate::stripe::item_change::{ItemChange, Proration};
 use crate::stripe::objects::Invoice;
@@ -46,6 +48,7 @@ struct Target {
     given: (id::PlanId, Option<u32>),
     /// If the change costs more and raises an allowance: the start of that allowance's period.
     raised_from: Option<At>,
+    waits: Option<ChangeWaits>,
 }
 
 impl Target {
@@ -134,13 +137,22 @@ impl Target {
             .license
             .and_then(|license| bought::preview(ledger, license, changed));
         let given @ (given_plan, own_seats) = given.unwrap_or((plan, sold_seats));
-        if let Some(license) = license.filter(|_| caller.customer().is_some()) {
-            used_allowance::check(ledger, license, given_plan, own_seats)?;
+        if seats != record.standing.seats || !record.has_price(&price.id) {
+            waiting::check_none_waits(ledger, record)?;
         }
+        let per_day =
+            |price: &Price, seats, other: &Price| i128::from(price.times(seats)) * i128::from(other.period_days());
+        let is_cheaper = (record.price.as_ref())
+            .is_some_and(|old| per_day(&price, seats, old) < per_day(old, record.standing.seats, &price));
+        let reason = license.and_then(|license| {
+            let used = || used_allowance::exceeded(ledger, license, given_plan, own_seats);
+            waiting::held_seats(ledger, license, given, is_cheaper).or_else(|| caller.customer().and_then(|_| used()))
+        });
+        let waits = (reason.map(|reason| ChangeWaits::of(ledger, record, &price, reason))).transpose()?;
         // With another interval, an earlier date would also credit time that has passed.
         let costs_more = (record.price.as_ref())
             .is_some_and(|old| old.period() == price.period() && old.times(record.standing.seats) < price.times(seats));
-        let raised_from = (license.filter(|_| costs_more))
+        let raised_from = (license.filter(|_| costs_more && waits.is_none()))
             .and_then(|license| used_allowance::raised_from(ledger, license, given_plan, own_seats));
         Ok(Self {
             plan,
@@ -148,6 +160,7 @@ impl Target {
             seats,
             given,
             raised_from,
+            waits,
         })
     }
 
@@ -231,6 +244,10 @@ pub(crate) struct ChangePreview {
     meters: Vec<AllowanceChange>,
     /// Whether the change is charged from the start of a meter's period, because it raises that period's allowance.
     backdated: bool,
+    /// Present if the change cannot apply now. Nothing is charged or credited then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    waits: Option<ChangeWaits>,
 }
 
 /// A line of an invoice.
@@ -270,15 +287,16 @@ pub(crate) async fn preview_subscription_change(
         .ledger(|ledger| Target::of(ledger, &caller, &record, price.as_deref(), seats))?;
     let proration_date = api.unix_ms() / 1_000;
     let charged_from = target.charged_from(&stripe, &record, proration_date).await?;
-    let form = target.form(&record, charged_from, |name| format!("subscription_details[{name}]"));
-    let mut invoice: Invoice = stripe
-        .post(
-            "invoices/create_preview",
-            form.with("subscription", &record.id),
-            &api.draw_name(),
-        )
-        .await?;
-    stripe.complete_lines(&mut invoice).await?;
+    let mut invoice = Invoice {
+        currency: (record.price.as_ref()).map_or_default(|price| price.currency.clone()),
+        ..Invoice::default()
+    };
+    if target.waits.is_none() {
+        let form = target.form(&record, charged_from, |name| format!("subscription_details[{name}]"));
+        let form = form.with("subscription", &record.id);
+        invoice = stripe.post("invoices/create_preview", form, &api.draw_name()).await?;
+        stripe.complete_lines(&mut invoice).await?;
+    }
     if target.price.currency != invoice.currency {
         let converted = stripe.price(&target.price.id, Some(&invoice.currency)).await?;
         let whole_plan = target.price.whole_plan;
@@ -298,6 +316,7 @@ pub(crate) async fn preview_subscription_change(
         losses: losses.unwrap_or_default(),
         meters,
         backdated: charged_from < proration_date,
+        waits: target.waits,
         recurring_amount: target.price.times(target.seats),
         plan_id: Id(target.plan),
         price: target.price,
@@ -325,14 +344,15 @@ pub(crate) struct SubscriptionChange {
 /// The result of a change.
 #[derive(Serialize, ToSchema)]
 pub(crate) struct SubscriptionChanged {
-    /// False if the payment failed. The old seats and plan stay until it succeeds.
+    /// False if the payment failed; true also for a change that waits.
+    /// After a failure, the old seats and plan stay until it is paid.
     applied: bool,
     /// Where a failed payment can be completed.
     payment_url: Option<String>,
     billing: LicenseBilling,
 }
 
-/// Change seats or plan at once. An increase is charged now; a reduction gives a credit.
+/// Change seats or plan. An increase is charged now. A reduction gives a credit, or waits if its preview says so.
 #[utoipa::path(
     post, path = "/licenses/{id}/billing/change", tag = "billing",
     params(("id" = String, Path, description = "The license's id.")),
@@ -362,11 +382,16 @@ pub(crate) async fn change_subscription(
     target.check_date(record, proration_date, api.unix_ms() / 1_000)?;
     call.audit_request("change_subscription", &request.bytes).await?;
     let charged_from = target.charged_from(&call.stripe, record, proration_date).await?;
-    let form = target.form(record, charged_from, str::to_owned);
-    // Stripe can delay a change until it is paid only if the payment's result is known at once. That is not the case
-    // for invoices and bank debits. With Managed Payments, Stripe refuses to delay it.
-    let waits = !record.by_invoice && call.stripe.can_delay_change(&record.id).await?;
-    let form = form.maybe("payment_behavior", waits.then_some("pending_if_incomplete"));
+    let form = if let Some((waits, paid)) = target.waits.as_ref().zip(record.price.as_ref()) {
+        let (from, to) = ((&*paid.id, record.standing.seats), (&*target.price.id, target.seats));
+        reduction::waiting(&record.item, from, to, waits.until.0)
+    } else {
+        // Stripe can delay a change until it is paid only if the payment's result is known at once. That is not the case
+        // for invoices and bank debits. With Managed Payments, Stripe refuses to delay it.
+        let is_delayed = !record.by_invoice && call.stripe.can_delay_change(&record.id).await?;
+        let form = target.form(record, charged_from, str::to_owned);
+        form.maybe("payment_behavior", is_delayed.then_some("pending_if_incomplete"))
+    };
     let updated = if target.is_applied(record) {
         // A repetition charges nothing, and its parameters can differ from those that Stripe has stored for the key.
         let path = format!("subscriptions/{}", record.id);

@@ -121,7 +121,7 @@ impl LicenseBilling {
                 source: Sale::of(ledger, license).map_or(LicenseSource::Manual, |sale| sale.value.source()),
                 history: history.collect(),
                 can_show_key: key::current(api.lookup(), ledger, license).is_some(),
-                can_change: record.as_ref().is_some_and(|record| can_change(ledger, record)),
+                can_change: (record.as_ref()).is_some_and(|record| can_change(ledger, record) && record.paid.is_none()),
                 can_cancel: record
                     .as_ref()
                     .is_some_and(|record| !record.is_final() && record.cancel_at.is_none()),

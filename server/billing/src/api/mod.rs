@@ -38,6 +38,7 @@ mod subscriptions;
 mod test_licenses;
 mod top_ups;
 mod used_allowance;
+mod waiting;
 mod webhook;
 
 use usher_api::auth::access::Vendor::{Auditor, Operator, Owner, Support};
@@ -96,4 +97,5 @@ pub fn routes() -> Routes<BillingApi> {
         .protected(routes!(license::pay_open_invoices), staff(Operator).admins(Change))
         .protected(routes!(change::preview_subscription_change), staff(Operator).admins(Change))
         .protected(routes!(change::change_subscription), staff(Operator).admins(Change))
+        .protected(routes!(waiting::withdraw_subscription_change), staff(Operator).admins(Change))
 }

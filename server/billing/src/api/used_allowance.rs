@@ -4,20 +4,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use jiff::Timestamp;
 use ledger::Ledger;
 use ledger::id::{LicenseId, PlanId};
 use ledger::meter::{AMOUNT_MAX, Meter};
-use ledger::time::{At, Span};
+use ledger::time::At;
 use serde::Serialize;
 use usher_api::counting::units;
-use usher_api::http::problem::ApiError;
-use usher_api::time_zone;
 use usher_licenses::catalogue::plan_meters::MeterPeriod;
-use usher_notices::mail::date_text;
 use utoipa::ToSchema;
-
-use super::connection::conflict;
 
 /// The allowance of a meter after a change; `None` is unlimited. `seats` is `None` for the plan's seats.
 fn allowance_after(ledger: &Ledger, license: LicenseId, name: &str, plan: PlanId, seats: Option<u32>) -> Option<u64> {
@@ -100,38 +94,15 @@ pub(super) fn raised_from(ledger: &Ledger, license: LicenseId, plan: PlanId, sea
     raised.min()
 }
 
-/// Refuses a change that lowers an allowance below what its period has used.
-pub(super) fn check(ledger: &Ledger, license: LicenseId, plan: PlanId, seats: Option<u32>) -> Result<(), ApiError> {
-    let exceeded = ledger.meters_of(license).filter_map(|(name, present)| {
+/// If a change lowers an allowance below what its period has used: a sentence that says so.
+pub(super) fn exceeded(ledger: &Ledger, license: LicenseId, plan: PlanId, seats: Option<u32>) -> Option<String> {
+    ledger.meters_of(license).find_map(|(name, present)| {
         let after = allowance_after(ledger, license, name, plan, seats)?;
         let taken = ledger.taken_of_period(license, name);
-        let until = ledger.balance(license, name)?.until;
         let is_lower = present.allowance.is_none_or(|before| after < before);
-        (is_lower && after < taken).then_some((until.unwrap_or(At::MAX), name, taken, after))
-    });
-    let Some((until, name, taken, after)) = exceeded.max() else {
-        return Ok(());
-    };
-    let remedy = match renewal_text(ledger, until) {
-        Some(time) => format!("You can make this change from {time}, when the allowance is renewed."),
-        None if ledger.awaits_renewal(license, name) => {
-            "You can make this change once the license is renewed.".to_owned()
-        }
-        None => "The allowance is never renewed, so ask the vendor.".to_owned(),
-    };
-    Err(conflict(&format!(
-        "This change would leave an allowance of {}, and {} are already used or held in this period. {remedy}",
-        units(after, name),
-        units(taken, name),
-    )))
-}
-
-/// Formats the end of a period, rounded up to a minute. Returns `None` if it has no end.
-fn renewal_text(ledger: &Ledger, until: At) -> Option<String> {
-    let at = Some(until).filter(|until| *until < At::MAX)?.after(Span::from_secs(59));
-    let zone = time_zone::of(ledger);
-    let local = Timestamp::from_millisecond(at.ms().try_into().ok()?)
-        .ok()?
-        .to_zoned_datetime(zone.clone());
-    Some(format!("{}, {}", date_text(at, &zone), local.strftime("%H:%M %Z")))
+        (is_lower && after < taken).then(|| {
+            let (after, taken) = (units(after, name), units(taken, name));
+            format!("This change leaves an allowance of {after}, and {taken} are already used or held in this period.")
+        })
+    })
 }

@@ -214,6 +214,9 @@ pub(crate) fn terms(ledger: &Ledger, origin: Origin<'_>, additions: &[Payment], 
         updates_until: sold.updates_until.unless_never(),
         block: (is_revoked.then_some(Block::Refunded)).or(is_suspended.then_some(Block::Disputed)),
         is_disputed: is_suspended,
+        has_dispute: (additions.iter().chain(purchase))
+            .any(|it| it.state == PaymentState::Disputed || it.lost_at.is_some()),
+        next: None,
     }
 }
 

@@ -8,12 +8,10 @@ use super::sandbox::{SEAT_AMOUNT, SEAT_AMOUNT_YEARLY, Sandbox};
 use super::steps::{Done, renew};
 use crate::bill::share;
 use crate::days;
+use crate::reduction::{self, Paid};
 use crate::stripe::client::{Form, StripeError};
 use crate::stripe::item_change::{ItemChange, Proration};
 use crate::stripe::objects::{Invoice, Line, Subscription};
-
-/// The metadata key for what is paid while a reduction waits.
-const PAID: &str = "usher_paid";
 
 impl Sandbox {
     pub(super) const fn prorated_now(&self) -> Proration {
@@ -106,7 +104,7 @@ pub(super) async fn backdated(sandbox: &mut Sandbox, report: &mut Report) -> Don
 /// From 6 seats to 4, and back; then to 7, and to 5 at the renewal.
 pub(super) async fn waiting_reduction(sandbox: &mut Sandbox, report: &mut Report) -> Done {
     sandbox.advance(sandbox.now.after(days(2))).await?;
-    set_without_charge(sandbox, report, 4, Some("6")).await?;
+    set_without_charge(sandbox, report, 4, Some(6)).await?;
     sandbox.advance(sandbox.now.after(days(2))).await?;
     set_without_charge(sandbox, report, 6, None).await?;
     let expected = sandbox.rest_of(SEAT_AMOUNT).await?;
@@ -116,7 +114,7 @@ pub(super) async fn waiting_reduction(sandbox: &mut Sandbox, report: &mut Report
         expected,
         total,
     );
-    set_without_charge(sandbox, report, 5, Some("7")).await?;
+    set_without_charge(sandbox, report, 5, Some(7)).await?;
     renew(sandbox).await?;
     let paid = sandbox.latest_invoice().await?.amount_paid;
     report.expect(
@@ -127,15 +125,17 @@ pub(super) async fn waiting_reduction(sandbox: &mut Sandbox, report: &mut Report
     Ok(())
 }
 
-async fn set_without_charge(sandbox: &Sandbox, report: &mut Report, seats: u32, paid: Option<&str>) -> Done {
+async fn set_without_charge(sandbox: &Sandbox, report: &mut Report, seats: u32, paid: Option<u32>) -> Done {
     let before = sandbox.look().await?;
-    let form = sandbox.item_change(seats, Proration::Nothing).form(str::to_owned);
-    sandbox
-        .update(form.with(&format!("metadata[{PAID}]"), paid.unwrap_or_default()))
-        .await?;
+    let (item, price) = (&*sandbox.item, &*sandbox.price);
+    let form = match paid {
+        Some(paid) => reduction::waiting(item, (price, paid), (price, seats), before.period_end()),
+        None => reduction::withdrawal(item, price, (price, seats)),
+    };
+    sandbox.update(form).await?;
     let seen = sandbox.look().await?;
     report.expect("the item changes at once", Some(seats), seen.item.quantity);
-    let stored = seen.subscription.metadata.get(PAID).map(String::as_str);
+    let stored = Paid::of(&seen.subscription, &seen.item, sandbox.now).map(|it| it.seats);
     report.expect("the same call sets or removes metadata", paid, stored);
     report.expect(
         "no invoice is created",

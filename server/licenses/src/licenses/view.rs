@@ -69,6 +69,9 @@ pub struct License {
     /// The subscription that the license follows. Missing if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     billing: Option<BillingSummary>,
+    /// The change of seats or plan that waits for the end of the paid period. Omitted if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reduction: Option<Reduction>,
     /// `true` if the license is granted to a site. Only the site then knows what is in use. Omitted otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
     at_site: Option<bool>,
@@ -108,6 +111,22 @@ pub struct License {
     created_at: Timestamp,
     /// Starts at 1 and increases with every change. Also sent as `ETag`.
     version: u32,
+}
+
+/// What a subscription's license has from a later date.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Reduction {
+    at: Timestamp,
+    plan: LicensedPlan,
+    seats: u32,
+}
+
+impl Reduction {
+    fn of(ledger: &Ledger, license: LicenseId) -> Option<Self> {
+        let (at, plan, seats) = ledger.after_reduction(license)?;
+        let (at, plan) = (Timestamp(at), LicensedPlan::of(plan));
+        Some(Self { at, plan, seats })
+    }
 }
 
 /// A key that was replaced and still works.
@@ -258,6 +277,7 @@ impl License {
             seat: SeatKind::of(ledger, plan.id),
             trial: ledger.is_trial(license.id).then_some(true),
             billing: api.billing_of(ledger, license),
+            reduction: Reduction::of(ledger, license.id),
             at_site: ledger.is_at_site(license.id).then_some(true),
             redeemable: ledger.is_redeemable(license.id).then_some(true),
             site_notices: Vec::new(),
