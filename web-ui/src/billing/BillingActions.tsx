@@ -8,10 +8,12 @@ import { api } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useAccount, usePermissions } from '../auth/login';
+import { keptTopUpsText } from '../format/billing';
 import { choosePrice, money, periodOf } from '../format/price';
-import { boughtSeats } from '../format/seats';
+import { boughtSeats, seatCount, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import { meters } from '../meters/queries';
+import { Callout } from '../ui/Callout';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { FormDialog } from '../ui/FormDialog';
 import { useDialog } from '../ui/useDialog';
@@ -22,7 +24,7 @@ import { StripePortalButton } from './StripePortalButton';
 
 function useAction(id: string, onDone?: () => void) {
   return useSave({
-    send: (action: 'cancel' | 'resume' | 'pay', header) =>
+    send: (action: 'cancel' | 'resume' | 'pay' | 'withdraw', header) =>
       api.POST(`/api/v1/licenses/{id}/billing/${action}`, { params: { path: { id }, header } }),
     onDone: ({ payment_url }) => (payment_url ? location.assign(payment_url) : onDone?.()),
   });
@@ -47,11 +49,28 @@ export function BillingActions({
   const state = may.pay ? subscription?.state : undefined;
   const sum =
     subscription?.price && subscription.amount_due > 0 && money(subscription.amount_due, subscription.price.currency);
-  // Only an early renewal runs and cannot be changed.
-  const firstPayment =
-    state === 'active' && license.status === 'active' && !sold.can_change && subscription?.paid_until;
+  // Of the running subscriptions without a waiting change, only an early renewal cannot be changed.
+  const runs = state === 'active' && license.status === 'active' && !license.fell_back;
+  const firstPayment = runs && !license.reduction && !sold.can_change && subscription?.paid_until;
+  // A cancelled subscription ends before its reduction applies.
+  const reduction = sold.can_cancel ? license.reduction : undefined;
   return (
     <>
+      {reduction && (
+        <Callout title={`A change applies on ${dateText(reduction.at)}`}>
+          <div>
+            The license then has {reduction.plan.name} with {seatCount(reduction.seats, seatNoun(license))}. To make
+            another change, withdraw this one first.
+          </div>
+          {may.pay && (
+            <div>
+              <Button variant="default" size="sm" loading={action.isPending} onClick={() => action.mutate('withdraw')}>
+                Withdraw the change
+              </Button>
+            </div>
+          )}
+        </Callout>
+      )}
       {firstPayment && (
         <Text size="sm">Seats and plan can be changed after the first payment, on {dateText(firstPayment)}.</Text>
       )}
@@ -122,7 +141,8 @@ function BuyButton({ license, sold }: { license: License; sold: LicenseBilling }
   const { subscription, source } = sold;
   const early = choosePrice(sold.early_renewal_prices, {});
   const { price, seats } = subscription ?? { price: early, seats: boughtSeats(license.seats) };
-  const asBefore = price && { plan: license.plan.code, seats, interval: periodOf(price), currency: price.currency };
+  const { code } = license.fell_back?.from ?? license.plan;
+  const asBefore = price && { plan: code, seats, interval: periodOf(price), currency: price.currency };
   const search = { product: license.product.code, license: license.id, ...asBefore };
   return (
     <Button variant="filled" onClick={() => navigate({ to: '/buy', search })}>
@@ -136,6 +156,7 @@ function CancelForm(props: { license: License; subscription: Subscription; onClo
   const action = useAction(license.id, onClose);
   const topUps = useQuery({ ...meters.topUps(license.id), enabled: Boolean(license.meters) }).data?.items;
   const { status, period_end } = subscription;
+  const free = license.fell_back ? license.plan : license.falls_back_to;
   return (
     <FormDialog
       title="Cancel the subscription?"
@@ -150,11 +171,17 @@ function CancelForm(props: { license: License; subscription: Subscription; onClo
       <Text size="sm">
         {period_end && (status === 'active' || status === 'trialing')
           ? `The subscription ends on ${dateText(period_end)} and is not renewed. Until then, you can undo this.`
-          : 'The subscription ends now. The license works only for the time that is already paid.'}{' '}
+          : `The subscription ends now.${free ? '' : ' The license works only for the time that is already paid.'}`}{' '}
+        {free &&
+          `${license.fell_back ? 'The license stays' : 'After the paid time, the license continues'} on ${free.name}. `}
         If you buy again later, you keep the same key.
       </Text>
       {topUps?.some(({ left, held }) => left + held > 0) && (
-        <Text size="sm">What is left of your top-ups, also of paid ones, stops working when the license ends.</Text>
+        <Text size="sm">
+          {free
+            ? keptTopUpsText(free)
+            : 'What is left of your top-ups, also of paid ones, stops working when the license ends.'}
+        </Text>
       )}
     </FormDialog>
   );

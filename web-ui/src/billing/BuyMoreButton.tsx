@@ -11,21 +11,23 @@ import { seatNoun } from '../format/seats';
 import { supportLink, useBranding } from '../shell/branding';
 
 export function BuyMoreButton({ license }: { license: License }) {
-  const { id, product, status } = license;
+  const { id, product, status, fell_back } = license;
   const { name, support } = useBranding();
   const sold = useQuery(billing.ofLicense(id)).data;
   const offers = useQuery(billing.offers).data?.items;
   const activation = useQuery(activationOf(id)).data;
   if (!sold || !offers || !activation || (status !== 'active' && status !== 'expired')) return null;
-  const label = status === 'expired' || license.overdue ? 'Renew' : `Add ${seatNoun(license)}s`;
+  const hasEnded = status === 'expired' || license.overdue;
+  const label = fell_back ? 'Upgrade' : hasEnded ? 'Renew' : `Add ${seatNoun(license)}s`;
   const to = (to: string, search: object, text = label) => (
     <Button variant="filled" size="sm" renderRoot={(props) => <Link to={to} search={search} {...props} />}>
       {text}
     </Button>
   );
   const change = sold.subscription?.price?.whole_plan ? 'Change plan' : label;
-  if (sold.can_change && status === 'active') return to('/portal/billing', { dialog: `seats:${id}` }, change);
-  if (sold.can_add_seats) return to(`/portal/licenses/${id}`, { dialog: `more:${id}` });
+  if (sold.can_change && status === 'active' && !fell_back)
+    return to('/portal/billing', { dialog: `seats:${id}` }, change);
+  if (sold.can_add_seats && !fell_back) return to(`/portal/licenses/${id}`, { dialog: `more:${id}` });
   if (sold.subscription && !sold.can_buy) return to('/portal/billing', {}, 'Open Billing');
   const isForSale =
     sold.can_buy &&

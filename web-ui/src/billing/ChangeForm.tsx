@@ -9,6 +9,7 @@ import { useSave } from '../api/useSave';
 import { useDraftValue } from '../drafts';
 import { money, perPeriod } from '../format/price';
 import { quantity } from '../format/refusal';
+import { dateText } from '../format/time';
 import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { QueryResult } from '../ui/QueryResult';
@@ -90,22 +91,28 @@ export function ChangeForm({ license, subscription, onClose }: Props) {
 }
 
 function Cost({ preview }: { preview: Preview }) {
-  const { currency, lines, total, amount_due } = preview;
+  const { currency, lines, total, amount_due, waits } = preview;
   const adjustment = total - lines.reduce((sum, { amount }) => sum + amount, 0);
   const line = (name: string, amount: number) => [name, money(amount, currency)] as const;
   return (
     <>
-      <AmountList
-        lines={[
-          ...lines.map(({ description, amount }) => line(description, amount)),
-          ...(adjustment ? [line('Taxes and discounts', adjustment)] : []),
-          ...(total > 0 && amount_due !== total ? [line('Account balance', amount_due - total)] : []),
-          total < 0 && !amount_due ? line('Credit for your next invoices', -total) : line('Due now', amount_due),
-        ]}
-      />
+      {waits ? (
+        <Callout title={`This change applies on ${dateText(waits.until)}`}>
+          {`${waits.reason} Until then, you keep what you have paid for, and can withdraw the change. Nothing is charged or credited now.`}
+        </Callout>
+      ) : (
+        <AmountList
+          lines={[
+            ...lines.map(({ description, amount }) => line(description, amount)),
+            ...(adjustment ? [line('Taxes and discounts', adjustment)] : []),
+            ...(total > 0 && amount_due !== total ? [line('Account balance', amount_due - total)] : []),
+            total < 0 && !amount_due ? line('Credit for your next invoices', -total) : line('Due now', amount_due),
+          ]}
+        />
+      )}
       <Text size="sm" c="dimmed">
-        The change applies at once. Renewals cost {money(preview.recurring_amount, currency)} {perPeriod(preview.price)}
-        , before taxes and discounts.
+        {!waits && 'The change applies at once. '}Renewals cost {money(preview.recurring_amount, currency)}{' '}
+        {perPeriod(preview.price)}, before taxes and discounts.
       </Text>
       <Losses {...preview.losses} />
     </>

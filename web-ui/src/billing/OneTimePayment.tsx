@@ -5,6 +5,7 @@ import type { Price } from '../api/billing';
 import { api, type Schemas } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
+import { keptTopUpsText } from '../format/billing';
 import { amountOf, money } from '../format/price';
 import { dateText } from '../format/time';
 import { Callout } from '../ui/Callout';
@@ -24,6 +25,7 @@ export function OneTimePayment(props: {
   children: ReactNode;
 }) {
   const { license, price } = props;
+  const free = license.falls_back_to;
   const times = props.quantity > 1 ? ` (${props.quantity} × ${money(amountOf(price, 1), price.currency)})` : '';
   const purchase = useSave({
     send: (body: Schemas['NewPurchase'], header) => api.POST('/api/v1/billing/purchases', { params: { header }, body }),
@@ -41,8 +43,13 @@ export function OneTimePayment(props: {
       onClose={props.onClose}
     >
       {license.expires_at && !props.renews && (
-        <Callout tone="warn" title={`Your license ends on ${dateText(license.expires_at)}`}>
-          This purchase does not extend it, and works only until then.
+        <Callout
+          tone="warn"
+          title={`Your ${free ? `${license.plan.name} plan` : 'license'} ends on ${dateText(license.expires_at)}`}
+        >
+          {free && props.order.buys === 'top_up'
+            ? `This purchase does not extend it. ${keptTopUpsText(free)}`
+            : 'This purchase does not extend it, and works only until then.'}
         </Callout>
       )}
       {props.children}

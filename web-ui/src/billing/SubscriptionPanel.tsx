@@ -4,9 +4,8 @@ import { Stack } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { billing, hasOffers, isBilled, type Subscription } from '../api/billing';
 import type { License } from '../api/queries';
-import { furtherDates } from '../format/license';
+import { furtherDates, worksText } from '../format/license';
 import { priceText } from '../format/price';
-import { dateText } from '../format/time';
 import { Callout } from '../ui/Callout';
 import { FactList } from '../ui/FactList';
 import { Panel } from '../ui/PageLayout';
@@ -15,6 +14,7 @@ import { Table } from '../ui/Table';
 import { EndDate } from '../ui/Time';
 import { BillingActions } from './BillingActions';
 import { Invoices } from './Invoices';
+import { endFact } from './LicenseEnd';
 import { orderColumns } from './Payments';
 import { SubscriptionStatus } from './states';
 
@@ -33,6 +33,7 @@ export function SubscriptionPanel(props: { license: License; isBrief?: boolean; 
         : sold.source === 'manual'
           ? '–'
           : 'Free';
+  const price = subscription?.price ? priceText(subscription.price, subscription.seats) : free;
   const hasActions = Boolean(subscription) || sold.can_buy || hasOffers(sold);
   if (!hasActions && !hasInvoices) return null;
   return (
@@ -46,11 +47,11 @@ export function SubscriptionPanel(props: { license: License; isBrief?: boolean; 
         {!isBrief && (
           <FactList
             facts={{
-              'List price': subscription?.price ? priceText(subscription.price, subscription.seats) : free,
+              'List price': license.fell_back ? 'Free' : price,
               ...countFact(license),
               ...(subscription?.state === 'active'
                 ? { Renews: <EndDate time={subscription.period_end} /> }
-                : { 'License ends': <EndDate time={license.expires_at} /> }),
+                : endFact(license)),
               ...furtherDates(license),
               'Key ends with': <span className="mono">{license.key_hint}</span>,
             }}
@@ -66,17 +67,18 @@ export function SubscriptionPanel(props: { license: License; isBrief?: boolean; 
   );
 }
 
-function adviceOn({ state, by_invoice }: Subscription, { status, expires_at }: License): string | undefined {
-  const until = expires_at ? `until ${dateText(expires_at)}` : 'as before';
-  const works = status === 'active' ? `The license works ${until}.` : 'The license cannot be used now.';
+function adviceOn({ state, by_invoice }: Subscription, license: License): string | undefined {
+  const { status, fell_back } = license;
+  const works = worksText(license);
+  const back = fell_back ? ` That brings back ${fell_back.from.name}.` : '';
   switch (state) {
     case 'payment_failed':
     case 'unpaid':
       return by_invoice
-        ? `An invoice is overdue. ${works} Open the invoice to pay it.`
-        : `The last payment failed. ${works} Update your card, then retry the payment of all open invoices.`;
+        ? `An invoice is overdue. ${works} Open the invoice to pay it.${back}`
+        : `The last payment failed. ${works} Update your card, then retry the payment of all open invoices.${back}`;
     case 'invoice_open':
-      return `An invoice is open. ${works} It is extended when the invoice is paid.`;
+      return `An invoice is open. ${works} It is extended when the invoice is paid.${back}`;
     case 'canceling':
       return `The subscription is cancelled and will not be renewed. ${works}`;
     case 'paused':

@@ -70,6 +70,7 @@ const COMMANDS: { [name: string]: { action?: string; done?: string } } = {
   start_purchase: { action: 'start a purchase', done: 'Purchase started' },
   show_license_key: { action: 'show a license key', done: 'License key shown' },
   change_subscription: { action: 'change a subscription', done: 'Subscription change requested' },
+  withdraw_subscription_change: { action: "withdraw a subscription's change", done: 'Subscription change withdrawn' },
   cancel_subscription: { action: 'cancel a subscription', done: 'Cancellation requested' },
   resume_subscription: { action: 'withdraw a cancellation', done: 'Cancellation withdrawn' },
   pay_open_invoices: { action: 'retry a payment', done: 'Payment retried' },

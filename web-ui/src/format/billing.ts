@@ -1,9 +1,10 @@
 // What a subscription means for its license, as text.
 import type { License } from '../api/queries';
+import { thenText } from './license';
 import { dateText } from './time';
 import type { Tone } from './tone';
 
-export type BilledLicense = Pick<License, 'billing' | 'expires_at' | 'status'>;
+export type BilledLicense = Pick<License, 'billing' | 'expires_at' | 'status' | 'falls_back_to'>;
 
 interface BillingText {
   tone: Tone;
@@ -15,9 +16,10 @@ interface BillingText {
  * Describes the subscription's state. Undefined without a subscription and in unusual states, where the license's end
  * date is enough.
  */
-export function billingText({ billing, expires_at, status }: BilledLicense): BillingText | undefined {
+export function billingText(license: BilledLicense): BillingText | undefined {
+  const { billing, expires_at, status } = license;
   const ends = status === 'expired' ? 'ended' : 'ends';
-  const end = expires_at && status !== 'revoked' ? `, ${ends} ${dateText(expires_at)}` : '';
+  const end = expires_at && status !== 'revoked' ? `, ${ends} ${dateText(expires_at)}${thenText(license)}` : '';
   switch (billing?.state) {
     case 'renews':
       return { tone: 'good', text: billing.renews_at ? `Renews ${dateText(billing.renews_at)}` : 'Renews' };
@@ -32,6 +34,10 @@ export function billingText({ billing, expires_at, status }: BilledLicense): Bil
       return undefined;
   }
 }
+
+/** What becomes of top-ups when a license falls back to this plan. */
+export const keptTopUpsText = ({ name }: { name: string }) =>
+  `You keep what is left of your top-ups, and can use it if ${name} counts the same kind of use.`;
 
 /** Whether Stripe will set the license's end again. */
 export const followsStripe = ({ billing }: Pick<License, 'billing'>) => billing != null && billing.state !== 'ended';

@@ -32,11 +32,26 @@ export const furtherDates = ({ term, late_seconds, updates_until, updates_second
   ...(updates_seconds && { 'Updates until': firstUseTerm(updates_seconds) }),
 });
 
+/** What follows a license's end date, such as ", then Free". Empty if the license expires. */
+export const thenText = ({ falls_back_to }: Pick<License, 'falls_back_to'>) =>
+  falls_back_to ? `, then ${falls_back_to.name}` : '';
+
+/** Whether a license works, and for how long. */
+export function worksText({ status, expires_at, plan, falls_back_to, fell_back }: License): string {
+  if (status !== 'active') return 'The license cannot be used now.';
+  if (fell_back) return `The license is now on ${plan.name}.`;
+  if (!expires_at) return 'The license works as before.';
+  return falls_back_to
+    ? `The license has ${plan.name} until ${dateText(expires_at)}, and then continues on ${falls_back_to.name}.`
+    : `The license works until ${dateText(expires_at)}.`;
+}
+
 /** Explains what being overdue means for the license. Undefined if it is not overdue. */
-export function overdueText({ status, overdue, expires_at, late_seconds }: License): string | undefined {
+export function overdueText({ status, overdue, expires_at, late_seconds, falls_back_to }: License): string | undefined {
   if (!overdue || !expires_at || status !== 'active') return;
   const last = new Date(Date.parse(expires_at) + (late_seconds ?? 0) * 1000).toISOString();
-  return `The license ended on ${dateText(expires_at)}. It works until ${dateText(last)}, and then stops unless it is renewed.`;
+  const then = falls_back_to ? `continues on ${falls_back_to.name}` : 'stops';
+  return `The license ended on ${dateText(expires_at)}. It works until ${dateText(last)}, and then ${then} unless it is renewed.`;
 }
 
 /** Why a license is suspended or revoked: what staff wrote, and a sentence for each other cause. */

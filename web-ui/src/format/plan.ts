@@ -88,6 +88,7 @@ export function termText(field: string, value: unknown): string {
   }
   if (field === 'meters') return meterLines(value as PlanMeters).join('; ') || 'none';
   if (value == null) return PLAN_SETTINGS[field]?.absent ?? '–';
+  if (field === 'falls_back_to') return `it continues on ${value}`;
   if (field === 'seats') return seatNumber(Number(value));
   if (field === 'allow_chosen_fingerprints') return value ? 'allowed' : 'refused';
   if (field === 'offline_start') return value ? 'yes' : 'no';
@@ -155,7 +156,8 @@ export function reviewOf(
   all: AllItems<License>,
   isSoldOnce = false,
 ): string[] {
-  const { name, seats, trial_seconds, entitlements, offline_start, updates_days, meters, ...others } = change;
+  const { name, seats, trial_seconds, entitlements, offline_start, updates_days, meters, falls_back_to, ...others } =
+    change;
   const standing = all.items.filter(({ status }) => status !== 'revoked');
   const counted = (count: number) => `${quantity(count, 'license')}${all.complete ? '' : ' or more'}`;
   const effects = name === undefined ? [] : ['Customers see the new name.'];
@@ -164,6 +166,9 @@ export function reviewOf(
   if (isSoldOnce && typeof seats === 'number')
     effects.push(`The plan's price then buys ${seatCount(seats, seatNoun(plan))}.`);
   if (standing.length === 0) return [...effects, 'The plan has no licenses yet.'];
+  if (falls_back_to) effects.push('Licenses that have already expired get the free plan now, one for each customer.');
+  if (falls_back_to !== undefined && plan.falls_back_to)
+    effects.push('Licenses that are already on a free plan keep it.');
   if (trial_seconds !== undefined) {
     const running = standing.reduce((sum, license) => sum + license.count.used, 0);
     const kept =

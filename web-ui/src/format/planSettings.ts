@@ -65,6 +65,7 @@ export const PLAN_SETTINGS: { [field: string]: Setting } = {
   name: { label: 'Name' },
   seats: { label: 'Seats' },
   updates_days: { label: 'Days of updates', absent: 'all updates' },
+  falls_back_to: { label: 'When a license ends', absent: 'it expires' },
   holder: { label: 'One seat for' },
   ...NUMBER_SETTINGS,
   offline: { label: 'When an app loses its connection' },

@@ -6,7 +6,7 @@ import { useSave } from '../api/useSave';
 import { StripeSetsEnd } from '../billing/StripeSetsEnd';
 import { useDraftValue } from '../drafts';
 import { followsStripe } from '../format/billing';
-import { extendedUntil, waitingTerm } from '../format/license';
+import { extendedUntil, thenText, waitingTerm } from '../format/license';
 import { dateInputValue, dateText, endOfDay, isDate, today } from '../format/time';
 import { vendorZone } from '../format/timeZone';
 import { Callout } from '../ui/Callout';
@@ -25,20 +25,24 @@ function extension(license: License, choice: Choice, date: string): [string | nu
 }
 
 export function ExtendForm({ license, onClose }: { license: License; onClose: () => void }) {
-  const before = dateInputValue(license.expires_at);
+  const { fell_back } = license;
+  const end = fell_back?.at ?? license.expires_at;
+  const before = dateInputValue(end);
   const first: Choice = before ? '1y' : 'date';
   const [{ choice, date }, setEnd] = useDraftValue({ choice: first as Choice, date: before });
   const [until, request] = extension(license, choice, date);
   const save = useSave({
     send: (body: typeof request, header) =>
       api.POST('/api/v1/licenses/{id}/extend', { params: { path: { id: license.id }, header }, body }),
-    successMessage: ({ expires_at }) =>
-      expires_at ? `The license ends on ${dateText(expires_at)}.` : 'The license never ends.',
+    successMessage: (after) =>
+      after.expires_at
+        ? `The license ends on ${dateText(after.expires_at)}${thenText(after)}.`
+        : 'The license never ends.',
     onDone: onClose,
   });
   const { at, all } = fieldErrors(save.error, ['expires_at']);
   const option = (value: Choice) => ({ value, 'data-autofocus': value === first || undefined });
-  const from = before < today() ? ' from today' : '';
+  const from = fell_back || before < today() ? ' from today' : '';
   return (
     <FormDialog
       title="Extend the license"
@@ -47,10 +51,13 @@ export function ExtendForm({ license, onClose }: { license: License; onClose: ()
       waits={until === ''}
       error={all && choice === 'date' ? null : save.error}
       // The stored end may have a time of day, which an unchanged date must not move.
-      onSubmit={() => (until === before ? onClose() : save.mutate(request))}
+      onSubmit={() => (until === before && !fell_back ? onClose() : save.mutate(request))}
       onClose={onClose}
     >
       {followsStripe(license) && <StripeSetsEnd />}
+      {fell_back && (
+        <Callout>{`The license is on ${license.plan.name}. Extending it brings back ${fell_back.from.name}.`}</Callout>
+      )}
       <Radio.Group label="Extend" value={choice} onChange={(value) => setEnd({ choice: value as Choice, date })}>
         <Stack gap={6} mt={6}>
           {before && <Radio label={`By a year${from}`} {...option('1y')} />}
@@ -66,7 +73,7 @@ export function ExtendForm({ license, onClose }: { license: License; onClose: ()
           onChange={(event) => setEnd({ choice, date: event.currentTarget.value })}
         />
       )}
-      <Comparison license={license} until={until} />
+      <Comparison license={{ ...license, expires_at: end }} until={until} />
     </FormDialog>
   );
 }

@@ -12,6 +12,8 @@ import { QueryResult } from '../ui/QueryResult';
 export function PlanDifference({ plan, change }: { plan: Plan; change: Schemas['PlanChange'] }) {
   const affected = useQuery(queries.licensesOfPlan(plan.id));
   const offer = useQuery(billing.offers).data?.items.find(({ plan_id }) => plan_id === plan.id);
+  const plans = useQuery(queries.allPlans).data?.items;
+  const text = (field: string, value: unknown) => termText(field, plans?.find(({ id }) => id === value)?.name ?? value);
   const fields = Object.entries(change);
   if (fields.length === 0) return <Text size="sm">No changes.</Text>;
   const before: { [field: string]: unknown } = { ...plan, ...plan.activation };
@@ -32,10 +34,10 @@ export function PlanDifference({ plan, change }: { plan: Plan; change: Schemas['
                 {field === 'seats' && plan.activation ? 'Computers' : (PLAN_SETTINGS[field]?.label ?? field)}
               </th>
               <td>
-                <del>{termText(field, before[field])}</del>
+                <del>{text(field, before[field])}</del>
               </td>
               <td>
-                <ins>{termText(field, value)}</ins>
+                <ins>{text(field, value)}</ins>
               </td>
             </tr>
           ))}

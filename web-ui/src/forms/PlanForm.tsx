@@ -19,6 +19,7 @@ import { Disclosure } from './Disclosure';
 import { asksForLargeEntitlements, LargeEntitlements } from './LargeEntitlements';
 import { PlanDifference } from './PlanDifference';
 import { ActivationSettings, ForeverWarning, OfflineFor } from './plan/ActivationSettings';
+import { FreePlanSelect } from './plan/FreePlanSelect';
 import { KindChoice } from './plan/KindChoice';
 import { SessionSettings } from './plan/SessionSettings';
 import { toUnitValues, UNIT_CHECKS } from './plan/unitValues';
@@ -148,6 +149,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
             form.setValues({
               kind,
               is_forever: false,
+              falls_back_to: '',
               ...PRESETS[kind],
               ...(hasActivations({ kind }) && toUnitValues()),
             })
@@ -228,6 +230,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
           Advanced
         </Disclosure>
       )}
+      {isAdvanced && <FreePlanSelect form={form} product={props.product} plan={base} />}
       {isAdvanced && (isActivated ? <ActivationSettings form={form} /> : <SessionSettings form={form} plan={base} />)}
       {isAdvanced && <MeterSettings form={form} />}
     </FormDialog>

@@ -1,5 +1,6 @@
 // What a license has used of a meter in this period, and what is left.
 import type { License } from '../api/queries';
+import { endFact } from '../billing/LicenseEnd';
 import { FactList } from '../ui/FactList';
 import { EndDate } from '../ui/Time';
 import type { Meter } from './queries';
@@ -23,7 +24,7 @@ const STOPPED = {
 function nextOf(license: License, { allowance, awaits_renewal, resets_at }: Meter) {
   const [label, renews] = [allowance === 0 ? 'Period ends' : 'Resets', license.billing?.renews_at];
   if (awaits_renewal && !resets_at) return { [label]: renews ? 'With the next payment' : 'With the renewal' };
-  if (awaits_renewal && !renews) return { 'License ends': <EndDate time={license.expires_at} /> };
+  if (awaits_renewal && !renews) return endFact(license);
   return { [label]: <EndDate time={resets_at} /> };
 }
 

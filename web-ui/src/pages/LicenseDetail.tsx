@@ -13,7 +13,7 @@ import { LicenseEnd } from '../billing/LicenseEnd';
 import { ActivationsPlot } from '../computers/ActivationsPlot';
 import { Computers } from '../computers/Computers';
 import { billingText } from '../format/billing';
-import { furtherDates, overdueText, reasonText, waitingTerm } from '../format/license';
+import { furtherDates, overdueText, reasonText, thenText, waitingTerm } from '../format/license';
 import { quantity } from '../format/refusal';
 import { countsComputers, isUnlimited, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
@@ -96,6 +96,11 @@ function Shown({ license }: { license: License }) {
           {['Only the site knows what is in use now.', ...(license.site_notices ?? [])].join(' ')}
         </Callout>
       )}
+      {license.fell_back && license.status !== 'revoked' && (
+        <Callout title={`The customer is now on ${license.plan.name}`}>
+          {`${license.fell_back.from.name} ended on ${dateText(license.fell_back.at)}. It returns with the same key when the customer pays, or when you extend the license.`}
+        </Callout>
+      )}
       {overdue && (
         <Callout tone="warn" title="Overdue">
           {overdue}
@@ -109,7 +114,11 @@ function Shown({ license }: { license: License }) {
             ...countFact(license),
             ...(!isActivated && { 'Offline apps': license.seats.ghosts }),
             Starts: dateText(license.starts_at),
-            Ends: license.expires_at ? <Until time={license.expires_at} /> : (waitingTerm(license) ?? 'never'),
+            Ends: license.expires_at ? (
+              <Until time={license.expires_at} next={thenText(license)} />
+            ) : (
+              (waitingTerm(license) ?? 'never')
+            ),
             ...furtherDates(license),
             ...(billingText(license) && { Subscription: <LicenseEnd license={license} /> }),
             'Key ends with': <span className="mono">{license.key_hint}</span>,
@@ -168,13 +177,14 @@ function Shown({ license }: { license: License }) {
   );
 }
 
-function Until({ time }: { time: string }) {
+function Until({ time, next }: { time: string; next: string }) {
   return (
     <>
       {dateText(time)}{' '}
       <span className="dim">
         (<RelativeTime time={time} />)
       </span>
+      {next}
     </>
   );
 }
@@ -192,7 +202,7 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
   });
   if (license.status === 'revoked') return null;
   const seats = countsComputers(license) ? 'computers' : 'seats';
-  const ends = !license.trial && Boolean(license.expires_at ?? license.term);
+  const ends = !license.trial && Boolean(license.expires_at ?? license.term ?? license.fell_back);
   if (!may.sell) {
     return may.support ? (
       <>

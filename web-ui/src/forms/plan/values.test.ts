@@ -28,6 +28,12 @@ test('durations that are not whole days change only when they are edited', () =>
   expect(changeOf(plan, { ...toValues(plan), is_forever: true })).toEqual({ offline_for_seconds: null });
 });
 
+test('the free plan that follows is sent only when it changes, and removed with null', () => {
+  const plan = { name: 'Pro', seats: 3, entitlements: {}, falls_back_to: 'free' } as Plan;
+  const changes = ['free', 'lite', ''].map((falls_back_to) => changeOf(plan, { ...toValues(plan), falls_back_to }));
+  expect(changes).toEqual([{}, { falls_back_to: 'lite' }, { falls_back_to: null }]);
+});
+
 test('a new plan allows offline start unless it counts every running copy; existing plans are unchanged', () => {
   expect(sent({}).offline_start).toBe(true);
   const units: Values['units'] = [{ name: 'cores', amount: 8, counting: 'sum' }];

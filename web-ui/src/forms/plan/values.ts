@@ -33,6 +33,8 @@ export function toValues(plan?: Plan) {
     code: plan?.code ?? null,
     seats: (plan?.seats ?? PRESETS.floating.seats) as Optional,
     updates_days: (plan?.updates_days ?? '') as Optional,
+    /** The id of the free plan that follows, or empty. */
+    falls_back_to: (plan?.falls_back_to ?? '') as string,
     holder: plan?.holder ?? PRESETS.floating.holder,
     ...numbersOf(plan),
     offline: plan?.offline ?? 'lenient',
@@ -94,6 +96,7 @@ export const toTerms = (values: Values) => ({
   name: values.name.trim(),
   seats: Number(values.seats),
   updates_days: values.updates_days === '' || values.kind === 'trial' ? null : values.updates_days,
+  falls_back_to: values.falls_back_to || undefined,
   ...(hasActivations(values) ? activationTerms(values) : sessionTerms(values)),
   entitlements: joinBorrowing(values.entitlements, hasActivations(values) ? '' : values.borrow_days),
   meters: meterTerms(values),
@@ -104,7 +107,8 @@ export function changeOf(plan: Plan, values: Values): Schemas['PlanChange'] {
   const before: { [field: string]: unknown } = toTerms(toValues(plan));
   const differs = ([field, value]: [string, unknown]) =>
     value !== undefined && JSON.stringify(value) !== JSON.stringify(before[field]);
-  return Object.fromEntries(Object.entries(toTerms(values)).filter(differs));
+  const change = Object.fromEntries(Object.entries(toTerms(values)).filter(differs));
+  return plan.falls_back_to && !values.falls_back_to ? { ...change, falls_back_to: null } : change;
 }
 
 /** The server keeps borrowing when new entitlements omit it, so the request must end it. */

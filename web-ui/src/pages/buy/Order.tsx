@@ -193,10 +193,22 @@ function Existing({ chosen }: { chosen: Chosen }) {
         );
         const kept = keepable.find(({ license }) => !named || license.id === named);
         const old = kept?.license;
+        const free = all.find(({ license }) => license.fell_back && license.status === 'active');
         const separate = old ? 'This order does not change that license.' : 'This order is for a separate license.';
         return (
           <>
-            {all.some(({ sold }) => sold.subscription && sold.subscription.state !== 'ended' && !sold.can_buy) && (
+            {free && (!price || !free.sold.can_buy) && (
+              <Callout tone="warn" title={`You are already on ${free.license.plan.name}`}>
+                <div>
+                  Your key that ends with {free.license.key_hint} still works. {price && `${separate} `}To get a paid
+                  plan for it, go to <Link to="/portal/billing">Billing</Link>.
+                </div>
+              </Callout>
+            )}
+            {all.some(
+              ({ sold }) =>
+                sold.subscription && sold.subscription.state !== 'ended' && !sold.can_buy && sold !== free?.sold,
+            ) && (
               <Callout tone="warn" title={`You already subscribe to ${chosen.offer.product_name}`}>
                 <div>
                   {separate} To change seats or plan instead, go to <Link to="/portal/billing">Billing</Link>.
@@ -268,7 +280,7 @@ function Confirm({ offer, price, seats, old, paidUntil }: Chosen & { old?: Licen
           description={`Installed applications need no new key. ${
             paidUntil
               ? `Your license is paid until ${dateText(paidUntil)}, so your first payment is due then.`
-              : `This order replaces your ${old.plan.name} license${offer.kind === 'one_time' ? '' : ', which does not return if you cancel'}.`
+              : `This order replaces your ${old.plan.name} license${offer.kind === 'one_time' || old.fell_back || old.falls_back_to ? '' : ', which may not return if you cancel'}.`
           }`}
           checked={keepsKey}
           onChange={(event) => setKeepsKey(event.currentTarget.checked)}

@@ -17,6 +17,7 @@ import { refusals } from '../../api/refusals';
 import { usePermissions } from '../../auth/login';
 import { BuyMoreButton } from '../../billing/BuyMoreButton';
 import { FailedPaymentBanner } from '../../billing/FailedPaymentBanner';
+import { FreePlanNotice } from '../../billing/FreePlanNotice';
 import { LicenseEnd } from '../../billing/LicenseEnd';
 import { SubscriptionPanel } from '../../billing/SubscriptionPanel';
 import { ActivationsPlot } from '../../computers/ActivationsPlot';
@@ -142,6 +143,7 @@ function Shown({ license }: { license: License }) {
       }
     >
       {!isAdmin && <FailedPaymentBanner license={license} />}
+      <FreePlanNotice license={license} />
       {overdue && (
         <Callout tone="warn" title={overdue}>
           <Renewal license={license} isAdmin={isAdmin} />

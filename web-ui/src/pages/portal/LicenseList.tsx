@@ -7,7 +7,8 @@ import { billing } from '../../api/billing';
 import { type License, queries } from '../../api/queries';
 import { useAccount } from '../../auth/login';
 import { FailedPaymentBanner } from '../../billing/FailedPaymentBanner';
-import { LicenseEnd } from '../../billing/LicenseEnd';
+import { FreePlanNotice } from '../../billing/FreePlanNotice';
+import { LastDay, LicenseEnd } from '../../billing/LicenseEnd';
 import { billingText } from '../../format/billing';
 import { scarceKind, shareOf } from '../../format/kinds';
 import { waitingTerm } from '../../format/license';
@@ -18,7 +19,6 @@ import { LicenseStatus } from '../../ui/licenseColumns';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { EmptyState, Loading, QueryResult } from '../../ui/QueryResult';
 import { CountBar } from '../../ui/SeatUsage';
-import { EndDate } from '../../ui/Time';
 import { OneLicense } from './LicenseDetail';
 
 export function Page() {
@@ -44,6 +44,9 @@ export function Page() {
             <>
               {items.map((license) => (
                 <FailedPaymentBanner key={license.id} license={license} />
+              ))}
+              {items.map((license) => (
+                <FreePlanNotice key={license.id} license={license} />
               ))}
               <div className="cards licenses">
                 {[...items].sort(byUse).map((license) => (
@@ -131,7 +134,7 @@ function End({ license }: { license: License }) {
   if (!time) return 'Never ends.';
   return (
     <>
-      {Date.parse(time) < Date.now() ? 'Ended' : 'Ends'} <EndDate time={time} />.
+      {Date.parse(time) < Date.now() ? 'Ended' : 'Ends'} <LastDay license={license} />.
     </>
   );
 }

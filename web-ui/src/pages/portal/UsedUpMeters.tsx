@@ -44,7 +44,7 @@ function AskAdmins({ license }: { license: License }) {
 }
 
 /** The dialogs belong to the panels further down. */
-function GetMore({ license: { id, product }, meter }: { license: License; meter: string }) {
+function GetMore({ license: { id, product, fell_back }, meter }: { license: License; meter: string }) {
   const { open } = useDialog();
   const sold = useQuery(billing.ofLicense(id)).data;
   const { name, support } = useBranding();
@@ -56,7 +56,7 @@ function GetMore({ license: { id, product }, meter }: { license: License; meter:
     </Button>
   );
   if (topUpsOf(sold, meter).length > 0) return opens(`top-up:${meter}`, `Buy more ${meter}`);
-  if (sold.can_change) return opens(`seats:${id}`, 'Change your subscription');
+  if (sold.can_change && !fell_back) return opens(`seats:${id}`, 'Change your subscription');
   if (upgrade) return opens(`upgrade:${id}:${upgrade.plan_id}`, `Upgrade to ${upgrade.plan_name}`);
   if (sold.can_buy)
     return (
@@ -64,5 +64,6 @@ function GetMore({ license: { id, product }, meter }: { license: License; meter:
         See the plans
       </Link>
     );
+  if (sold.subscription) return <Link to="/portal/billing">Open Billing</Link>;
   return <>To get more, {support ? <a href={supportLink(support)}>ask {name}</a> : 'ask the vendor'}.</>;
 }

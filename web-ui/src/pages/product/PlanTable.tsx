@@ -17,7 +17,7 @@ interface Props {
   onOpen: (dialog: `${'plan' | 'offer' | 'archive'}:${string}`) => void;
 }
 
-const COLUMNS: Column<Plan>[] = [
+const columnsOf = (plans: Plan[]): Column<Plan>[] => [
   {
     label: 'Plan',
     wrap: true,
@@ -41,6 +41,11 @@ const COLUMNS: Column<Plan>[] = [
             {line}
           </div>
         ))}
+        {plan.falls_back_to && (
+          <div className="dim small">
+            At its end, a license continues on {plans.find(({ id }) => id === plan.falls_back_to)?.name}
+          </div>
+        )}
       </div>
     ),
   },
@@ -84,7 +89,7 @@ export function PlanTable({ product, plans, onOpen }: Props) {
       )}
       id={({ id }) => id}
       columns={[
-        ...COLUMNS,
+        ...columnsOf(plans),
         { label: 'Offer', wrap: true, cell: offer },
         { label: '', align: 'right', cell: (plan) => mayChange && actions(plan) },
       ]}
