@@ -30,6 +30,8 @@ class Endpoint:
         self.types = types
         self.thin = thin
         self.secret = new_id("whsec")
+        self.seconds_ahead = 0.0
+        """How far the receiver's clock is ahead. Signatures have its time."""
         self.mode: Literal["deliver", "double", "hold", "lose"] = "deliver"
         self.held: list[Json] = []
         self.answers: list[tuple[int, bytes]] = []
@@ -62,7 +64,8 @@ class Endpoint:
     def post(self, body: bytes, signature: str | None = None, node: int = 0) -> tuple[int, bytes]:
         """Sends any body once, by default with a valid signature."""
         url = urlsplit(self.urls[node])
-        signature = sign(body, self.secret) if signature is None else signature
+        now = int(time.time() + self.seconds_ahead)
+        signature = sign(body, self.secret, at=now) if signature is None else signature
         headers = {"content-type": "application/json; charset=utf-8", "stripe-signature": signature}
         kind = http.client.HTTPSConnection if url.scheme == "https" else http.client.HTTPConnection
         connection = kind(url.netloc, timeout=20)
