@@ -1,5 +1,6 @@
 import type { Record } from '../api/queries';
 import { changeTexts } from '../format/changes';
+import { WithPlanName } from '../ui/WithPlanName';
 import './activity.css';
 
 /** The fields that an edit changed, with the values before and after. */
@@ -13,10 +14,15 @@ export function RecordChanges({ record }: { record: Record }) {
           <span className="dim">{name}</span>{' '}
           {before !== undefined && (
             <>
-              <del>{before}</del> <span aria-hidden>→</span>{' '}
+              <del>
+                <WithPlanName text={before} />
+              </del>{' '}
+              <span aria-hidden>→</span>{' '}
             </>
           )}
-          <ins>{after}</ins>
+          <ins>
+            <WithPlanName text={after} />
+          </ins>
         </li>
       ))}
     </ul>

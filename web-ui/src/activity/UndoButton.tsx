@@ -11,6 +11,7 @@ import { followsStripe } from '../format/billing';
 import { canUndo, fieldName, fieldText, licenseField } from '../format/changes';
 import { FormDialog } from '../ui/FormDialog';
 import { useDialog } from '../ui/useDialog';
+import { WithPlanName } from '../ui/WithPlanName';
 
 export function UndoButton({ record }: { record: Record }) {
   const { dialog, open, close } = useDialog<`undo:${number}`>();
@@ -83,10 +84,14 @@ function UndoDialog({ record, onClose }: { record: Record; onClose: () => void }
             <tr key={field}>
               <th scope="row">{fieldName(field)}</th>
               <td>
-                <del>{now ? fieldText(command, field, now.field(field)) : '…'}</del>
+                <del>
+                  <WithPlanName text={now ? fieldText(command, field, now.field(field)) : '…'} />
+                </del>
               </td>
               <td>
-                <ins>{fieldText(command, field, before)}</ins>
+                <ins>
+                  <WithPlanName text={fieldText(command, field, before)} />
+                </ins>
               </td>
             </tr>
           ))}

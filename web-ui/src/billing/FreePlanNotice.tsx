@@ -1,4 +1,4 @@
-// Tells a customer that a license has fallen back to the free plan, and shows the way back.
+// Shows a customer that a license has fallen back to the free plan, and the way back.
 import type { License } from '../api/queries';
 import { usePermissions } from '../auth/login';
 import { followsStripe } from '../format/billing';

@@ -8,12 +8,11 @@ import { reviewOf, termText } from '../format/plan';
 import { PLAN_SETTINGS } from '../format/planSettings';
 import { Callout } from '../ui/Callout';
 import { QueryResult } from '../ui/QueryResult';
+import { WithPlanName } from '../ui/WithPlanName';
 
 export function PlanDifference({ plan, change }: { plan: Plan; change: Schemas['PlanChange'] }) {
   const affected = useQuery(queries.licensesOfPlan(plan.id));
   const offer = useQuery(billing.offers).data?.items.find(({ plan_id }) => plan_id === plan.id);
-  const plans = useQuery(queries.allPlans).data?.items;
-  const text = (field: string, value: unknown) => termText(field, plans?.find(({ id }) => id === value)?.name ?? value);
   const fields = Object.entries(change);
   if (fields.length === 0) return <Text size="sm">No changes.</Text>;
   const before: { [field: string]: unknown } = { ...plan, ...plan.activation };
@@ -34,10 +33,14 @@ export function PlanDifference({ plan, change }: { plan: Plan; change: Schemas['
                 {field === 'seats' && plan.activation ? 'Computers' : (PLAN_SETTINGS[field]?.label ?? field)}
               </th>
               <td>
-                <del>{text(field, before[field])}</del>
+                <del>
+                  <WithPlanName text={termText(field, before[field])} />
+                </del>
               </td>
               <td>
-                <ins>{text(field, value)}</ins>
+                <ins>
+                  <WithPlanName text={termText(field, value)} />
+                </ins>
               </td>
             </tr>
           ))}
