@@ -54,7 +54,7 @@ def test_a_visitor_holds_a_seat_after_buying_without_the_vendors_help(
     key = tab.key()
     with application(tab, binary, tmp_path):
         print(f"from visitor to held seat: {time.monotonic() - began:.1f} s")
-        tab.sees("Studio Pro with 5 seats", f"sent to {BUYER} too")
+        tab.sees("Studio Pro with 5 seats", f"also mailing it to {BUYER}")
         tab.inspect("bought")
         illustrate(tab, "console/bought")
     assert (shop.charged(), shop.mailed(key)) == ([145_000], [key])
