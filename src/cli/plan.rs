@@ -273,6 +273,7 @@ const KIND: Kind<Plan> = Kind {
             })
         }),
         ("updates days", |item| cell(item.updates_days())),
+        ("falls back to", |item| cell(item.falls_back_to())),
         ("offline apps", |item| {
             let most = match item.ghosts_max() {
                 Some(most) => most.to_string(),

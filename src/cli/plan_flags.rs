@@ -59,6 +59,10 @@ fn argument(flag: &PlanFlag) -> Arg {
         Syntax::Time => ("TIME".into(), parse::seconds.map(Value::from).into()),
         Syntax::LongTime => ("TIME".into(), parse::long_seconds.map(Value::from).into()),
         Syntax::LongTimeOr(none) => (format!("TIME|{none}"), (move |text: &str| long_or(text, none)).into()),
+        Syntax::PlanOr(none) => (
+            format!("PRODUCT:PLAN|{none}"),
+            (move |text: &str| Ok::<_, String>(Value::from((text != none).then_some(text)))).into(),
+        ),
         Syntax::Switch => (
             "BOOL".into(),
             clap::builder::BoolValueParser::new().map(Value::from).into(),

@@ -69,6 +69,11 @@ pub(super) async fn simulate(past: &Past, days: u32, trial_key: &str) -> Result<
         api::set_branding(&json!({"name": "Example Software (sample data)"})),
     )
     .await?;
+    let (pro, free) = (
+        format!("{}:pro", super::sample::PRODUCT),
+        json!({"falls_back_to": "free"}),
+    );
+    send(client, api::change_plan(&pro, &free)).await?;
     let cores = json!({"seats": UNLIMITED, "units": {"cores": {"amount": 8}}, "default_use": {"cores": 2}});
     for (code, name, mut plan) in [("team", "Team", json!({"seats": 5})), ("farm", "Farm", cores)] {
         (plan["product"], plan["code"], plan["name"]) = ("sketch".into(), code.into(), name.into());

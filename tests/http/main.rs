@@ -25,6 +25,7 @@ mod desktop;
 mod disk_reads;
 mod edge;
 mod fairness;
+mod free_plan;
 mod gate;
 mod heavy;
 mod holders;

@@ -28,6 +28,7 @@ ACQUIRE_SECONDS = 8.0
 ONE_ROUND_SECONDS = 0.001
 RELEASE_SECONDS = 2.0
 QUIET_SECONDS = 1.0
+FREE_PLAN = "free"
 LONGEST_QUEUE_SECONDS = 30 * 86_400.0  # The SDK's limit.
 
 Say = Callable[[str], None]
@@ -81,6 +82,7 @@ class SeatKeeper:
         self._tried_token = ""
         self._away = self._was_refused = False
         self._renewal: Renewal | None = None
+        self._plan: str | None = None
 
     def begin(self) -> None:
         """Acquire the seat on another thread while the program loads. Further calls do nothing."""
@@ -301,6 +303,7 @@ class SeatKeeper:
             return
         self._seat, self._granted, self._error = new, self._tried, None
         self._away, self._was_refused = not _is_active(new), False
+        self._plan = _plan_of(new)
         if old is not None:
             old.release(RELEASE_SECONDS)
         self._renewal = None
@@ -339,7 +342,7 @@ class SeatKeeper:
             self._renewal = known or self._renewal or seat_words.Renewal(seat.renewal_url)
 
     def _changed(self, seat: Seat, change: StateChange) -> None:
-        """One line when a grace begins, ends or has a new cause. One failed heartbeat is not reported."""
+        """One line when a grace begins, ends or changes, and when Free begins. One failed heartbeat is not reported."""
         if seat is not self._seat:
             return
         state, said = change.state.value, ""
@@ -351,8 +354,16 @@ class SeatKeeper:
             said = self.sentence()
         elif state == "active" and self._away:
             said = "The license server has confirmed your seat again."
+        before, self._plan = self._plan, _plan_of(seat) or self._plan
+        if self._plan == FREE_PLAN and before not in (None, FREE_PLAN):
+            way_back = f"To get your earlier plan again, go to {product.upgrade_url(self._environment)}"
+            said = f"{said} Your license is now on Free, with the same key. {way_back}".lstrip()
         self._away = state in ("grace", "lost") or (self._away and state != "active")
         self._on_change(said)
+
+
+def _plan_of(seat: Seat) -> str | None:
+    return None if seat.license is None else seat.license.plan
 
 
 def _is_active(seat: Seat | None) -> bool:

@@ -127,6 +127,15 @@ def test_license_expiry(server: Nodes, model: StandIn, project: Path) -> None:
         assert app.end() == 1
 
 
+def test_a_license_that_ends_continues_on_free(server: Nodes, model: StandIn, project: Path) -> None:
+    license_ = server.license(plan=server.add_plan(code="paid", name="Pro", heartbeat_seconds=1, falls_back_to="free"))
+    with start(project, model, server.environment(license_["license_key"], "laptop-of-ada")) as app:
+        eventually(lambda: server.seats_in_use(license_["id"]) == 1)
+        end = datetime.now(UTC).isoformat(timespec="milliseconds")
+        server.cluster.must("POST", f"/licenses/{license_['id']}/extend", {"expires_at": end})
+        app.see(r"now on Free, with the same key")
+
+
 def test_the_warning_before_the_end_names_the_products_page(server: Nodes, model: StandIn, project: Path) -> None:
     soon = datetime.now(UTC) + timedelta(days=5)
     key = server.license(expires_at=soon.isoformat(timespec="seconds"))["license_key"]

@@ -15,6 +15,7 @@
 pub mod auth;
 pub mod clocks;
 pub mod counting;
+pub mod free_plan;
 pub mod http;
 pub mod index;
 pub mod license_billing;

@@ -2,7 +2,7 @@
 //! confirmed e-mail address.
 
 use ledger::Ledger;
-use ledger::catalogue::{CreateLicense, Plan};
+use ledger::catalogue::{CreateLicense, LicenseStatus, Plan};
 use ledger::document::Collection;
 use ledger::id::{CustomerId, DocumentId, LicenseId};
 use ledger::version::Feature;
@@ -36,8 +36,8 @@ pub(crate) fn counts_days(ledger: &Ledger, offer: &Offer) -> bool {
 }
 
 /// Returns the license's id and the transaction that creates the license. The transaction is empty if the customer
-/// already has this license, unexpired and of this plan. Returns `None` if the customer or the address has had another
-/// free or trial license of the product.
+/// already has this license, unexpired and of this plan, or one that has fallen back to it. Returns `None` if the
+/// customer or the address has had another free or trial license of the product.
 pub(crate) fn grant(
     ledger: &Ledger,
     lookup: &LookupKey,
@@ -48,6 +48,12 @@ pub(crate) fn grant(
     let Plan { product, .. } = ledger.plan(offer.plan)?;
     let license = key::license_id(lookup, &format!("{customer} {product}"));
     let mut transaction = Transaction::default();
+    let fallen = ledger
+        .free_license_of(customer, *product)
+        .and_then(|id| ledger.license(id));
+    if let Some(old) = fallen.filter(|old| old.plan == offer.plan && old.status == LicenseStatus::Active) {
+        return Some((old.id, transaction));
+    }
     if let Some(old) = ledger.license(license) {
         let is_repeat =
             old.customer == customer && old.plan == offer.plan && old.expires_at.is_none_or(|end| end > ledger.at());

@@ -6,6 +6,7 @@ use ledger::catalogue::{License, LicenseStatus};
 use ledger::id::{CustomerId, LicenseId, PlanId};
 use ledger::time::{At, Span};
 use serde_json::json;
+use usher_api::free_plan::{free_plan_of, sold_end};
 use usher_api::time_zone;
 use usher_node::documents::Transaction;
 use usher_node::encrypted::Encrypted;
@@ -87,6 +88,9 @@ pub(crate) fn of_change(
             transaction.audit("refund_payment", Some(&license.to_string()));
         }
     }
+    if now.lost.is_none() && falls_back(ledger, license) {
+        notices.retain(|notice| *notice != Notice::Ended);
+    }
     for notice in notices.into_iter().filter(|_| !has_successor()) {
         let mail = Mail {
             customer,
@@ -115,6 +119,11 @@ pub(crate) fn of_change(
         };
         webhooks::queue(ledger, transaction, event);
     }
+}
+
+/// Whether the customer gets the mail about the free plan instead of billing's mail that the license has ended.
+fn falls_back(ledger: &Ledger, license: LicenseId) -> bool {
+    (ledger.license(license)).is_some_and(|license| free_plan_of(ledger, license).is_some())
 }
 
 /// Returns the sentence that explains a notice, if its cause is a lost dispute or an overdue invoice.
@@ -278,7 +287,9 @@ fn ended_attempt(record: &Record) -> u64 {
 /// Returns a transaction that queues the reminder that is now due for a license, unless it was queued before.
 pub(crate) fn reminder(ledger: &Ledger, license: LicenseId) -> Transaction {
     let mut transaction = Transaction::default();
-    if let Some(mail) = due_reminder(ledger, license) {
+    if let Some(mail) =
+        due_reminder(ledger, license).filter(|it| it.notice != Notice::Ended || !falls_back(ledger, license))
+    {
         let cause = Record::of_license(ledger, license).and_then(|record| cause(ledger, &record, None, &mail.notice));
         mail::queue_with_cause(ledger, &mut transaction, mail, cause);
     }
@@ -311,7 +322,7 @@ fn due_reminder(ledger: &Ledger, id: LicenseId) -> Option<Mail> {
 
 fn updates_reminder(ledger: &Ledger, license: &License) -> Option<(u64, Notice)> {
     let (until, now) = (ledger.dates(license.id).updates_until?, ledger.at());
-    if license.expires_at.is_some() || until <= now || until.since(now) > days(UPDATES_NOTICE_DAYS) {
+    if sold_end(ledger, license).is_some() || until <= now || until.since(now) > days(UPDATES_NOTICE_DAYS) {
         return None;
     }
     // If a renewal lasted no longer than the notice period, the next reminder would be due right after each renewal.

@@ -6,6 +6,7 @@ use ledger::Ledger;
 use ledger::outcome::Kind;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::lookup_limit::Source;
+use usher_api::free_plan::sold_end;
 use usher_api::http::extract::Json;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
@@ -13,7 +14,7 @@ use usher_api::http::seat_text::KeyText;
 use usher_api::http::suspension::Suspension;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::license_status::Status;
-use usher_licenses::licenses::view::reason;
+use usher_licenses::licenses::view::{FellBack, reason};
 use usher_licenses::sharing::status::PresentUse;
 use utoipa::ToSchema;
 
@@ -54,6 +55,9 @@ pub(crate) struct KeyStatus {
     late_until: Option<Timestamp>,
     /// The end of the license's updates. Builds that were released later are refused. `null` if all builds are covered.
     updates_until: Option<Timestamp>,
+    /// The paid plan that has ended, if the license is now on the free plan that follows it. Omitted otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fell_back: Option<FellBack>,
     /// The page where the license can be renewed.
     renewal_url: Option<String>,
     /// The license's current usage. It is present only with `with_use`, and never for a trial.
@@ -87,7 +91,7 @@ pub(crate) async fn check_license_key(
         let license = ledger.license(id)?;
         let product = ledger.product(ledger.plan(license.plan)?.product)?;
         let status = Status::of(ledger, license);
-        let can_be_renewed = license.expires_at.is_some() && matches!(status, Status::Active | Status::Expired);
+        let can_be_renewed = sold_end(ledger, license).is_some() && matches!(status, Status::Active | Status::Expired);
         let portal = || portal_url(ledger, id).filter(|_| can_be_renewed);
         let late_until = ledger
             .usable_until(license)
@@ -102,6 +106,7 @@ pub(crate) async fn check_license_key(
             expires_at: license.expires_at.map(Timestamp),
             late_until: late_until.map(Timestamp),
             updates_until: ledger.dates(id).updates_until.map(Timestamp),
+            fell_back: FellBack::of(ledger, license),
             renewal_url: product.renewal_url.as_deref().map(str::to_owned).or_else(portal),
             present_use: with_use
                 .then(|| PresentUse::of(ledger, id, status == Status::Active))

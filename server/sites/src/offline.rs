@@ -14,6 +14,7 @@ use trust::{
 use usher_api::http::counts::CountsBody;
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::Edit;
+use usher_api::http::text::Handle;
 use usher_api::http::time::{Timestamp, end};
 use usher_licenses::catalogue::entitlements::{EntitlementsBody, check_reserved};
 use usher_licenses::catalogue::plan_fields::PlanFields;
@@ -88,6 +89,10 @@ impl Line {
         anyhow::ensure!(
             settings.updates_days.is_none(),
             "{product}:{plan}: updates_days: a grant has a date; give updates_until instead"
+        );
+        anyhow::ensure!(
+            !self.falls_back_to.is_set(),
+            "{product}:{plan}: falls_back_to: the licenses of a site end with their grant; leave this out"
         );
         if let Some((name, _)) = settings.meters.iter().find(|(_, meter)| meter.allowance.is_some()) {
             bail!(

@@ -50,7 +50,14 @@ impl Extend {
             body["expires_at"] = json!(until.at().map(|end| end.read.in_zone(&zone)));
         }
         let report = |after: &License| {
-            let ends @ [old, new] = [&before.expires_at(), &after.expires_at()];
+            let ends = [&before, after].map(|it| {
+                if it.fell_back().exists() {
+                    it.fell_back().at()
+                } else {
+                    it.expires_at()
+                }
+            });
+            let ends @ [old, new] = ends.each_ref();
             if !old.exists() && before.term().exists() {
                 let (term, new) = (span(before.term().seconds()), shown(new.timestamp(), &zone));
                 return remark(&format!(

@@ -30,6 +30,13 @@ pub(super) const KIND: Kind<License> = Kind {
         ("customer", |item| cell(item.customer().name())),
         ("customer id", |item| cell(item.customer().id())),
         ("plan", |item| Cell::new(plan(item))),
+        ("free since", |item| {
+            let fall = item.fell_back();
+            let text = || format!("{}, the end of {}", minute(fall.at()).as_text(), fall.from().name());
+            Cell::new(fall.exists().then(text).unwrap_or_default())
+        }),
+        ("falls back to", |item| cell(item.falls_back_to().name())),
+        ("reduction", reduction),
         ("kind", kind),
         ("in use", in_use),
         ("extra seats", |item| cell(item.seats().extra().seats())),
@@ -92,6 +99,18 @@ pub(super) fn suspensions(all: &[Suspension]) -> Cell {
 /// The suspensions without that of a person, whose note is the license's reason.
 pub(super) fn beyond_reason(all: &[Suspension]) -> Cell {
     suspensions(&all[usize::from(all.first().is_some_and(|it| it.cause() == "staff"))..])
+}
+
+fn reduction(item: &License) -> Cell {
+    let next = item.reduction();
+    let text = |seats| {
+        format!(
+            "{}, seats: {seats}, from {}",
+            next.plan().name(),
+            minute(next.at()).as_text()
+        )
+    };
+    cell(next.seats().map(text))
 }
 
 fn seller(item: &License) -> Cell {

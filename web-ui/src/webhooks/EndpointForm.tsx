@@ -14,6 +14,7 @@ const EVENTS: Schemas['WebhookEventType'][] = [
   'license.revoked',
   'license.expiring_soon',
   'license.expired',
+  'license.fell_back',
   'license.seat_limit_reached',
   'license.unit_limit_reached',
   'activation.created',

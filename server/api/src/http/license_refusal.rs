@@ -14,6 +14,7 @@ use super::problem::ApiError;
 use super::rejection::license_expired;
 use super::suspension::Suspension;
 use crate::counting::LicenseKind;
+use crate::free_plan::fallen_from;
 use crate::time_zone;
 
 /// Converts a rejection to an error whose text suits the license's kind. `portal` returns the page where the user can
@@ -31,7 +32,7 @@ pub fn worded(
         return rejection.clone().into();
     };
     let or_portal = |url: Option<&str>| url.map(str::to_owned).or_else(&portal);
-    match *rejection {
+    let error = match *rejection {
         Rejection::LicenseExpired {
             expired_at,
             ref renewal_url,
@@ -86,13 +87,39 @@ pub fn worded(
         Rejection::LicenseSuspended {
             ref reason,
             ref renewal_url,
-        } => match suspended(ledger, license, reason, portal) {
+        } => match suspended(ledger, license, reason, &portal) {
             Some(detail) if ledger.site().is_some() => ApiError::new(Code::LicenseSuspended, detail),
             Some(detail) => ApiError::new(Code::LicenseSuspended, detail).renewal_url(renewal_url.as_deref()),
             None => rejection.clone().into(),
         },
         _ => rejection.clone().into(),
+    };
+    match way_back(ledger, license, rejection, or_portal) {
+        Some(sentence) => error.and_sentence(&sentence),
+        None => error,
     }
+}
+
+/// Explains a limit of the free plan that a license has fallen back to.
+fn way_back(
+    ledger: &Ledger,
+    id: LicenseId,
+    rejection: &Rejection,
+    or_portal: impl Fn(Option<&str>) -> Option<String>,
+) -> Option<String> {
+    use Rejection::{MeterLimitReached, SeatLimitReached, UnitLimitReached};
+    let is_limit = matches!(
+        rejection,
+        SeatLimitReached { .. } | UnitLimitReached { .. } | MeterLimitReached { .. }
+    );
+    let license = ledger.license(id).filter(|_| is_limit)?;
+    let (paid, free) = (&fallen_from(ledger, license)?.name, ledger.plan(license.plan)?);
+    let url = or_portal(ledger.product(free.product)?.renewal_url.as_deref());
+    let way = url.map_or_else(|| "ask the vendor.".to_owned(), |url| format!("go to {url}"));
+    Some(format!(
+        "{paid} has ended, so the license is now on {}. To get {paid} again, {way}",
+        free.name
+    ))
 }
 
 /// Words each suspension of a license. Returns `None` for an earlier refusal, whose suspension the license no longer has.

@@ -190,6 +190,12 @@ impl ApiError {
         }
     }
 
+    /// Appends a sentence to `detail`.
+    #[must_use]
+    pub(crate) fn and_sentence(self, sentence: &str) -> Self {
+        self.with(|content| content.detail = format!("{} {sentence}", content.detail))
+    }
+
     /// Sets a more specific status than the default of the code.
     #[must_use]
     pub fn status(self, status: StatusCode) -> Self {

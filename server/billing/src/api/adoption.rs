@@ -14,6 +14,7 @@ use ledger::outcome::Outcome;
 use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::caller::Caller;
+use usher_api::free_plan::{as_sold, sold_end};
 use usher_api::http::extract::Json;
 use usher_api::http::id::{CustomerId, Id, LicenseId};
 use usher_api::http::page::Page;
@@ -346,11 +347,12 @@ impl Adopter<'_> {
         let mut candidates = ledger.licenses_of(customer).filter(|license| {
             let is_candidate = match named {
                 Some(named) => named == license.id,
-                None => license.expires_at.is_some() && Sale::of(ledger, license.id).is_none(),
+                None => sold_end(ledger, license).is_some() && Sale::of(ledger, license.id).is_none(),
             };
             is_candidate && license.status == LicenseStatus::Active && can_move(ledger, license.plan, self.plan)
         });
-        candidates.next().filter(|_| candidates.next().is_none()).cloned()
+        let only = candidates.next().filter(|_| candidates.next().is_none())?;
+        Some(as_sold(ledger, only).into_owned())
     }
 
     async fn apply(&self, subscription: &Subscription, adoption: Adoption) -> Result<Adoption, ApiError> {

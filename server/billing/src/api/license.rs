@@ -11,6 +11,7 @@ use ledger::outcome::Kind;
 use serde::Serialize;
 use serde_json::Value;
 use usher_api::auth::caller::Caller;
+use usher_api::free_plan::as_sold;
 use usher_api::http::extract::{InPath, MaybeJson};
 use usher_api::http::page::Page;
 use usher_api::http::problem::ApiError;
@@ -115,7 +116,7 @@ impl LicenseBilling {
             );
             let offer = ledger
                 .license(license)
-                .map(|license| Offer::for_owners(ledger, license.plan));
+                .map(|license| Offer::for_owners(ledger, as_sold(ledger, license).plan));
             let offer = offer.filter(|offer| offer.kind != OfferKind::NotForSale);
             Self {
                 source: Sale::of(ledger, license).map_or(LicenseSource::Manual, |sale| sale.value.source()),
@@ -193,6 +194,11 @@ pub(super) fn check_kept(
 fn why_not_for_sale(ledger: &Ledger, license: &License) -> ApiError {
     if license.status != LicenseStatus::Active {
         return conflict("This license is suspended or revoked. Ask the vendor, or buy a new license.");
+    }
+    if ledger.fallen_back(license.id).is_some() {
+        return conflict(
+            "This license is on its free plan, but its last purchase is still open. Pay or cancel its subscription, or ask the vendor.",
+        );
     }
     if Record::of_license(ledger, license.id).is_some_and(|record| !record.is_final()) {
         return conflict("This license is still running. Change its subscription, or buy a new license.");

@@ -7,6 +7,7 @@ use ledger::sale::Statement;
 use ledger::time::At;
 use serde::Serialize;
 use usher_api::counting::LicenseKind;
+use usher_api::free_plan::sold_end;
 use usher_api::http::id::{Id, PlanId};
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
@@ -109,7 +110,7 @@ impl<'a> Extensible<'a> {
             LicenseSource::Manual => is_sellable(ledger, license.plan),
             LicenseSource::Free | LicenseSource::Trial | LicenseSource::Subscription => false,
         };
-        let has_ended = license.expires_at.is_some_and(|end| end <= ledger.at());
+        let has_ended = sold_end(ledger, license).is_some_and(|end| end <= ledger.at());
         let works = license.status == LicenseStatus::Active && !has_ended && !ledger.is_at_site(id);
         (works && is_owned && sale.additions.len() < ADDITIONS_MAX).then(|| Self {
             ledger,

@@ -7,6 +7,7 @@ use ledger::Ledger;
 use ledger::id;
 use usher_api::auth::caller::Caller;
 use usher_api::clocks::today_is_unknown;
+use usher_api::free_plan::as_sold;
 use usher_api::http::code::Code;
 use usher_api::http::extract::Json;
 use usher_api::http::id::Id;
@@ -73,7 +74,7 @@ pub(crate) async fn start_purchase(
     if buying.request.value.buys == Buys::License {
         buying.api.cluster().ledger(|ledger| {
             let continued = buying.request.value.license_id.and_then(|id| ledger.license(id.0));
-            if continued.is_some_and(|license| license.plan == plan) {
+            if continued.is_some_and(|license| as_sold(ledger, license).plan == plan) {
                 return Ok(());
             }
             require_current(ledger, "plan_id", plan)

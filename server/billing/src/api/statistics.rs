@@ -10,6 +10,7 @@ use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
+use usher_api::free_plan::sold_end;
 use usher_api::http::extract::Query;
 use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::problem::ApiError;
@@ -67,7 +68,7 @@ pub(crate) struct SalesQuery {
 
 fn trial_end(ledger: &Ledger, license: LicenseId) -> Option<At> {
     let is_trial = Sale::of(ledger, license)?.value.source() == LicenseSource::Trial;
-    is_trial.then_some(ledger.license(license)?.expires_at.unwrap_or(At::MAX))
+    is_trial.then_some(sold_end(ledger, ledger.license(license)?).unwrap_or(At::MAX))
 }
 
 /// Adds the trials without an account to the trial statistics.

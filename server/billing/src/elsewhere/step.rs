@@ -14,6 +14,7 @@ use ledger::sale::{self, Seller, StateLicense, Statements};
 use ledger::time::At;
 use ledger::version::Feature;
 use ledger::write::Write;
+use usher_api::free_plan::sold_end;
 use usher_node::documents::{self, Transaction, id_of};
 use usher_node::encrypted::Encrypted;
 use usher_node::keyed_hash::LookupKey;
@@ -291,7 +292,8 @@ impl Step<'_> {
             });
         }
         self.record.contact = contact;
-        let works = license.status == LicenseStatus::Active && license.expires_at.is_none_or(|end| end > ledger.at());
+        let works =
+            license.status == LicenseStatus::Active && sold_end(ledger, license).is_none_or(|end| end > ledger.at());
         let address = hash(&sold.email.to_lowercase());
         let key = self
             .statement

@@ -10,6 +10,7 @@ use ledger::meter::ChangeMeter;
 use ledger::sale::Statement;
 use ledger::time::At;
 use ledger::version::Feature;
+use usher_api::free_plan::as_sold;
 use usher_node::documents::{Transaction, id_of};
 use usher_node::keyed_hash::LookupKey;
 use usher_notices::mail::{self, Mail, Notice};
@@ -231,7 +232,7 @@ fn set_base(ledger: &Ledger, sale: &mut Sale, payment: &Payment) {
         let mut first = Payment::added_to(ledger, sale)
             .into_iter()
             .filter(|it| it.order.builds_on.is_none());
-        let is_moved = first.any(|it| it.order.plan_before() != license.plan);
+        let is_moved = first.any(|it| it.order.plan_before() != as_sold(ledger, license).plan);
         sale.base = Some(Base {
             packs,
             replaced: is_moved.then_some(sale.additions.len()),

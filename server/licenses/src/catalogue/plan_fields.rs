@@ -7,7 +7,9 @@ use ledger::activation::ActivationTerms;
 use ledger::catalogue::PlanSettings;
 use ledger::sharing::UnitTerms;
 use serde::Serialize;
+use usher_api::http::id::{self, Id};
 use usher_api::http::resource::Edit;
+use usher_api::http::text::Handle;
 use utoipa::ToSchema;
 
 use super::entitlements::EntitlementsBody;
@@ -90,6 +92,13 @@ macro_rules! plan_fields {
             #[schema(value_type = Option<u32>, minimum = 1, maximum = 3_650)]
             updates_days: Edit<u32> => TERMS, "updates-days" Syntax::CountOr("all"),
                 "The days of updates of a new license without a subscription, or `all` [default: all]";
+
+            /// The free plan that a license gets when it ends, with the same key: an id, `product:plan`, or the code of a
+            /// plan of the same product. With `null`, the default, licenses expire.
+            #[serde(default)]
+            #[schema(value_type = Option<Handle>)]
+            falls_back_to: Edit<Handle> => TERMS, "falls-back-to" Syntax::PlanOr("none"),
+                "The free plan that a license gets when it ends, with the same key [default: none, the license expires]";
 
             /// The kind of the plan's seats. It cannot change once the plan has licenses. Default for a new plan:
             /// `floating`.
@@ -207,6 +216,7 @@ pub enum Syntax {
     /// A duration in units up to years.
     LongTime,
     LongTimeOr(&'static str),
+    PlanOr(&'static str),
     /// The flag alone, or with `=true` or `=false`.
     Switch,
     /// One of these words, each with its help. The API has `_` for `-`.
@@ -216,7 +226,7 @@ pub enum Syntax {
 macro_rules! define {
     ({} $($(#[$meta:meta])* $member:ident: $type:ty => $heading:ident, $long:literal $syntax:expr, $help:literal;)+) => {
         /// The plan fields of a request. An omitted field keeps its value, or gets the default for a new plan.
-        #[derive(Debug, Clone, Default)]
+        #[derive(Clone, Default)]
         pub struct PlanFields {
             $(pub $member: $type,)+
             pub entitlements: Option<EntitlementsBody>,
@@ -289,7 +299,8 @@ macro_rules! plan_request {
 }
 
 impl PlanFields {
-    /// The settings of a plan after the request. The caller computes the two settings that consist of several fields.
+    /// The settings of a plan after the request. The caller computes the two settings that consist of several fields,
+    /// and looks up the free plan.
     pub(super) fn apply(
         &self,
         before: &PlanSettings,
@@ -350,6 +361,9 @@ pub struct ShownSettings {
     allow_chosen_fingerprints: bool,
     /// The days of updates of a new license without a subscription; `null` for all updates.
     updates_days: Option<u32>,
+    /// The free plan that a license gets when it ends. Omitted if licenses expire.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    falls_back_to: Option<id::PlanId>,
 }
 
 impl ShownSettings {
@@ -360,6 +374,7 @@ impl ShownSettings {
             activation: settings.activation.as_ref().map(ActivationSettings::of),
             seats: SeatSettings::of(settings),
             updates_days: settings.updates_days,
+            falls_back_to: settings.falls_back_to.map(Id),
             allow_chosen_fingerprints: (settings.activation).map_or(!settings.refuses_chosen_fingerprints, |terms| {
                 terms.allows_chosen_fingerprints
             }),

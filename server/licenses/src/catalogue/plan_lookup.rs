@@ -1,7 +1,7 @@
 //! Finds the plan that a path or a request names, or explains what exists instead.
 
 use ledger::Ledger;
-use ledger::id::PlanId;
+use ledger::id::{PlanId, ProductId};
 use usher_api::Api;
 use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
@@ -45,12 +45,12 @@ impl Missing {
         Self::None(format!("the product `{}` has no plan {code}{has}", product.code))
     }
 
-    /// The error for the field `plan` of a request.
-    fn of_request(self) -> ApiError {
+    /// The error for a field of a request.
+    fn of_request(self, field: &str) -> ApiError {
         match self {
-            Self::None(message) => ApiError::field("plan", message),
+            Self::None(message) => ApiError::field(field, message),
             Self::Several(plans) => ApiError::field(
-                "plan",
+                field,
                 format!("several products have a plan with this code; specify the product too, such as {plans}"),
             ),
         }
@@ -137,7 +137,18 @@ fn find(ledger: &Ledger, text: &str) -> Result<PlanId, Missing> {
 
 /// Finds the plan that the field `plan` of a request names.
 pub fn plan_of_request(ledger: &Ledger, plan: &Handle) -> Result<PlanId, ApiError> {
-    find(ledger, plan).map_err(Missing::of_request)
+    find(ledger, plan).map_err(|missing| missing.of_request("plan"))
+}
+
+/// Finds the plan that the field `falls_back_to` names. A code alone means a plan of this product.
+pub(super) fn free_plan_of_request(ledger: &Ledger, product: ProductId, text: &str) -> Result<PlanId, ApiError> {
+    let text = pasted::name(text);
+    let found = if text.contains(':') || text.parse::<PlanId>().is_ok() {
+        find(ledger, text)
+    } else {
+        find(ledger, &format!("{product}:{text}"))
+    };
+    found.map_err(|missing| missing.of_request("falls_back_to"))
 }
 
 pub async fn named(api: &Api, text: &str) -> Result<PlanId, ApiError> {

@@ -35,7 +35,7 @@ use super::entitlement_edits::{Edits, check_confirmed, keeping_borrow_days, merg
 use super::entitlements::{EntitlementsBody, check_field};
 use super::plan_conflicts::Given;
 use super::plan_fields::{PlanFields, ShownSettings};
-use super::plan_lookup::named;
+use super::plan_lookup::{free_plan_of_request, named};
 use super::plan_terms::{Holder, OfflineModeName, PlanTermsView};
 use super::plan_units::{ByName, NewCountedFeature, PlanUnit, UnitsChange};
 use super::products::product_id;
@@ -239,7 +239,7 @@ pub(crate) async fn create_plan(
     api.cluster().barrier().await?;
     let product = api.cluster().ledger(|ledger| product_id(ledger, &new.product));
     let product = product.ok_or_else(|| ApiError::field("product", "no product has this id or code"))?;
-    let settings = checked_changes(&api, product, &none, &settings)?;
+    let settings = checked_changes(&api, product, &none, &with_free_plan(&api, product, &fields, settings)?)?;
     let create = CreatePlan {
         id,
         product,
@@ -329,6 +329,7 @@ fn update_of(
     let fields = request.fields();
     let after = fields.settings(&request.units(), &before);
     let after = after.map_err(|rejection| given.refusal(rejection))?;
+    let after = with_free_plan(api, plan.product, &fields, after)?;
     let settings = checked_changes(api, plan.product, &before, &after)?;
     let all = (fields.entitlements.as_ref()).map(|new| keeping_borrow_days(new, &plan.terms.entitlements));
     let edits = Edits {
@@ -352,6 +353,25 @@ fn update_of(
     };
     let plan = Write::Update(update);
     Ok(PutPlan { plan, settings }.into())
+}
+
+fn with_free_plan(
+    api: &Api,
+    product: ProductId,
+    fields: &PlanFields,
+    mut settings: PlanSettings,
+) -> Result<PlanSettings, ApiError> {
+    match &fields.falls_back_to {
+        Edit::Keep => {}
+        Edit::Clear => settings.falls_back_to = None,
+        Edit::Set(text) => {
+            let free = api
+                .cluster()
+                .ledger(|ledger| free_plan_of_request(ledger, product, text))?;
+            settings.falls_back_to = Some(free);
+        }
+    }
+    Ok(settings)
 }
 
 /// Counts the plan's licenses whose entitlements fit into the small token now, but would not with the entitlements

@@ -10,6 +10,7 @@ use ledger::command::Command;
 use ledger::id::LicenseId;
 use ledger::time::Span;
 use ledger::write::Write;
+use usher_api::free_plan::as_sold;
 use usher_api::http::id::Id;
 use usher_api::http::time::Timestamp;
 
@@ -158,6 +159,9 @@ impl<'a> Builder<'a> {
         }
         api.cluster().ledger(|ledger| {
             if let Some(stored) = stored.and_then(|id| ledger.license(id)) {
+                // An export has the free plan of a license that has fallen back. Other tables have what was sold.
+                let sold = as_sold(ledger, stored);
+                let stored = if license.plan.id == stored.plan { stored } else { &*sold };
                 let compared = Comparison::of(self.context, ledger, license, stored, hash);
                 self.record_effects(ledger, license, stored, &compared);
                 self.existing(stored, compared, &mut shown);

@@ -143,6 +143,9 @@ impl<'a> Comparison<'a> {
         let obstacle = obstacle.or(self
             .is_guess()
             .then_some("the row has another key, and may be another license"));
+        let obstacle = obstacle.or(self
+            .stays_free(field)
+            .then_some("the license has ended and is on its free plan; extend it first"));
         let obstacle = match self.stored.status {
             LicenseStatus::Revoked { .. } => Some("the license is revoked"),
             _ if is_billed && field != Field::Status => obstacle.or(Some("the license follows its subscription")),
@@ -158,6 +161,24 @@ impl<'a> Comparison<'a> {
             obstacle: obstacle.map(str::to_owned),
         });
         obstacle.is_none()
+    }
+
+    /// Whether the license has fallen back, and the row cannot change this value. Only a row of a paid plan with an end
+    /// in the future changes the terms.
+    fn stays_free(&self, field: Field) -> bool {
+        let Some(free) = self.ledger.fallen_back(self.stored.id) else {
+            return false;
+        };
+        let is_free_row = self.license.plan.id == free.plan;
+        let is_renewed = match self.license.terms.ends {
+            Some(When::At(end)) => end > self.ledger.at(),
+            end => matches!(end, Some(When::Never)),
+        };
+        match field {
+            Field::Ends => is_free_row,
+            Field::Plan | Field::Seats | Field::Entitlements | Field::UpdatesUntil => is_free_row || !is_renewed,
+            _ => false,
+        }
     }
 
     /// Whether the license was found only by the id that version 0.2.0 gave it, which does not depend on the key.
@@ -279,7 +300,10 @@ impl<'a> Comparison<'a> {
 
     /// Compares the license's additional dates.
     fn dates(&mut self) {
-        let (terms, dates) = (&self.license.terms, self.ledger.dates(self.stored.id));
+        let (terms, mut dates) = (&self.license.terms, self.ledger.dates(self.stored.id));
+        if (self.ledger.fallen_back(self.stored.id)).is_some_and(|free| free.plan != self.stored.plan) {
+            dates.updates_until = self.ledger.statements(self.stored).paid_terms().updates_until;
+        }
         self.result.late = dates.late;
         let obstacle = self.ledger.site().map(|_| "the grant sets the dates of a site");
         if let Some(late) = terms.late.filter(|late| *late != dates.late)

@@ -12,6 +12,7 @@ use serde::Deserialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::clocks::today_is_unknown;
+use usher_api::free_plan::sold_end;
 use usher_api::http::extract::{InPath, MaybeJson};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
@@ -103,7 +104,7 @@ impl Extension {
 fn renewal(api: &Api, ledger: &Ledger, license: &Row, by: &str) -> Result<(At, PaidFor), ApiError> {
     let refuse = |fault| ApiError::field("by", format!("it {fault}"));
     let by = pasted::term(by).map_err(refuse)?;
-    let Some(end) = license.expires_at else {
+    let Some(end) = sold_end(ledger, license) else {
         let problem = match ledger.dates(license.id).term {
             Some(_) => "the license's term starts with its first use; extend it afterwards, or give it an end date",
             None => "the license never ends; to limit it, give it an end date",

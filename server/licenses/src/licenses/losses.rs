@@ -10,6 +10,7 @@ use ledger::sharing::Counter;
 use ledger::time::At;
 use serde::Serialize;
 use usher_api::counting::{Count, LicenseKind, UNLIMITED, grouped};
+use usher_api::free_plan::sold_end;
 use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::time_zone::{self, day};
 use utoipa::ToSchema;
@@ -102,7 +103,7 @@ impl Losses {
             Status::Expired if works(was) => self.add(format!("stops working{when}")),
             _ => {}
         }
-        if let Some(end) = earlier(old.license.expires_at, new.license.expires_at) {
+        if let Some(end) = earlier(sold_end(old.ledger, old.license), sold_end(new.ledger, new.license)) {
             self.ends_earlier = true;
             let end = day(end, &time_zone::of(old.ledger));
             self.add(format!("ends earlier than it would have, on {end}"));

@@ -2,13 +2,14 @@
 
 use jiff::tz::TimeZone;
 use ledger::Ledger;
-use ledger::catalogue::License;
+use ledger::catalogue::{License, Plan};
 use ledger::id::PlanId;
 use ledger::sale::{self, PaidFor, Statements};
 use ledger::time::{At, Span};
 use ledger::version::Feature;
 use serde::Serialize;
 use usher_api::counting::{UNLIMITED, grouped};
+use usher_api::free_plan::as_sold;
 use usher_api::http::id::{self, Id};
 use usher_api::http::plural::count;
 use usher_api::http::time::Timestamp;
@@ -64,6 +65,8 @@ enum OriginKind {
     Bought,
     /// Staff have given or set it.
     Staff,
+    /// The license has ended, and has the free plan that follows.
+    Free,
 }
 
 /// One contribution to a value, with the result so far in the member that fits the value.
@@ -111,6 +114,15 @@ impl Origins {
     /// Returns `None` if only staff have sold anything, because the license's own values then say everything.
     pub(super) fn of(ledger: &Ledger, license: &License) -> Option<Self> {
         let statements = ledger.statements(license);
+        let free = (statements.free.as_ref()).and_then(|free| Some((ledger.plan(free.plan)?, free.updates_until)));
+        let with_free = |mut parts: Vec<OriginPart>, fill: fn(&mut OriginPart, &Plan, Option<At>)| {
+            if let Some((plan, updates_until)) = free {
+                let mut part = OriginKind::Free.part(format!("{} since the end", plan.name));
+                fill(&mut part, plan, updates_until);
+                parts.push(part);
+            }
+            Origin::from(parts)
+        };
         (ledger.supports(Feature::Sales) && !statements.is_only_staffs()).then(|| Self {
             seller: match statements.sale.seller {
                 sale::Seller::Staff => Seller::Staff,
@@ -118,10 +130,13 @@ impl Origins {
                 sale::Seller::OneTime => Seller::OneTime,
                 sale::Seller::Shop => Seller::Shop,
             },
-            end: end(&statements, &time_zone::of(ledger)).into(),
-            plan: plan(ledger, &statements).into(),
-            seats: seats(ledger, license, &statements).into(),
-            updates: updates(&statements).into(),
+            end: with_free(end(&statements, &time_zone::of(ledger)), |_, _, _| {}),
+            plan: with_free(plan(ledger, &statements), |part, plan, _| part.plan = Some(Id(plan.id))),
+            seats: with_free(
+                seats(ledger, &as_sold(ledger, license), &statements),
+                |part, plan, _| part.seats = Some(plan.terms.seats),
+            ),
+            updates: with_free(updates(&statements), |part, _, until| part.until = until.map(Timestamp)),
         })
     }
 }
@@ -208,7 +223,7 @@ fn seats(ledger: &Ledger, license: &License, statements: &Statements) -> Vec<Ori
 fn updates(statements: &Statements) -> Vec<OriginPart> {
     let part = |kind: OriginKind, how: &str, end| kind.until(end, format!("{how} {}", until(end, &TimeZone::UTC)));
     let (base, sold) = (statements.sale.updates_until, statements.sold().updates_until);
-    let has = statements.terms().updates_until.unwrap_or(At::MAX);
+    let has = statements.paid_terms().updates_until.unwrap_or(At::MAX);
     let mut parts = vec![part(OriginKind::Sold, "Sold", base)];
     parts.extend((sold != base).then(|| part(OriginKind::Bought, "renewed in the portal", sold)));
     parts.extend((has != sold).then(|| part(OriginKind::Staff, "set by staff to run", has)));

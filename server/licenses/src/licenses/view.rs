@@ -11,6 +11,7 @@ use serde::Serialize;
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::counting::{Count, LicenseKind};
+use usher_api::free_plan::{fallen_from, free_plan_of, sold_end};
 use usher_api::http::counts::CountsBody;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
@@ -72,6 +73,12 @@ pub struct License {
     /// The change of seats or plan that waits for the end of the paid period. Omitted if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     reduction: Option<Reduction>,
+    /// The free plan that the license gets at its end. Omitted if it has no end, or would expire.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    falls_back_to: Option<LicensedPlan>,
+    /// The paid plan that has ended, if the license is now on the free plan that follows it. Omitted otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fell_back: Option<FellBack>,
     /// `true` if the license is granted to a site. Only the site then knows what is in use. Omitted otherwise.
     #[serde(skip_serializing_if = "Option::is_none")]
     at_site: Option<bool>,
@@ -115,6 +122,7 @@ pub struct License {
 
 /// What a subscription's license has from a later date.
 #[derive(Debug, Serialize, ToSchema)]
+#[schema(as = WaitingReduction)]
 pub(crate) struct Reduction {
     at: Timestamp,
     plan: LicensedPlan,
@@ -126,6 +134,21 @@ impl Reduction {
         let (at, plan, seats) = ledger.after_reduction(license)?;
         let (at, plan) = (Timestamp(at), LicensedPlan::of(plan));
         Some(Self { at, plan, seats })
+    }
+}
+
+/// The paid plan that a license had before its free plan, and its end.
+#[derive(Debug, Serialize, ToSchema)]
+pub struct FellBack {
+    from: LicensedPlan,
+    at: Timestamp,
+}
+
+impl FellBack {
+    pub fn of(ledger: &Ledger, license: &ledger::catalogue::License) -> Option<Self> {
+        let from = LicensedPlan::of(fallen_from(ledger, license)?);
+        let at = Timestamp(sold_end(ledger, license)?);
+        Some(Self { from, at })
     }
 }
 
@@ -278,6 +301,8 @@ impl License {
             trial: ledger.is_trial(license.id).then_some(true),
             billing: api.billing_of(ledger, license),
             reduction: Reduction::of(ledger, license.id),
+            falls_back_to: (license.expires_at.and_then(|_| free_plan_of(ledger, license))).map(LicensedPlan::of),
+            fell_back: FellBack::of(ledger, license),
             at_site: ledger.is_at_site(license.id).then_some(true),
             redeemable: ledger.is_redeemable(license.id).then_some(true),
             site_notices: Vec::new(),

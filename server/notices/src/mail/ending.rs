@@ -1,4 +1,5 @@
 //! Reminds customers before the end of a license that was created by hand or imported. Billing covers the others.
+//! Also queues the mail that a license is now on its free plan, for licenses of every seller.
 
 use std::time::Duration;
 
@@ -22,21 +23,45 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// How many days before the end a customer is reminded.
 const DAYS_BEFORE: [u64; 2] = [7, 30];
 
+/// How often the licenses are read for those that have fallen back.
+const FALLS_EVERY: Span = Span::from_secs(5);
+
+/// A license that ended earlier than this gets its free plan without a mail.
+const FALL_RECENT: Span = Span::from_secs(3 * 86_400);
+
 /// The number of licenses that are read while the ledger is locked once.
 const LICENSES_PER_LOCK: usize = 1_000;
 
-/// Runs as long as the server. It reads all licenses once an hour, and when the reminder is switched on.
+/// Runs as long as the server. For reminders, it reads all licenses once an hour, and when they are switched on.
 pub async fn run((worker, is_manual): (Worker, IsManual)) {
     let wanted = |ledger: &Ledger| {
         let template = Template::of(ledger, Kind::Ending);
         (!template.disabled && accepts_bulk(ledger)).then(|| (Hour::of(ledger.at()), template.version))
     };
+    let reminder =
+        |ledger: &Ledger, license: &License| due(license, ledger.at()).filter(|_| is_manual(ledger, license.id));
+    let has_falls = |ledger: &Ledger| {
+        let is_used = (ledger.plans(None)).any(|plan| ledger.plan_settings(plan.id).falls_back_to.is_some());
+        (is_used && accepts_bulk(ledger)).then(|| ledger.at().ms() / FALLS_EVERY.ms())
+    };
+    tokio::join!(
+        in_rounds(&worker, wanted, reminder),
+        in_rounds(&worker, has_falls, fall)
+    );
+}
+
+/// Queues the mails that are due, whenever `wanted` names another round.
+async fn in_rounds<R: Copy + PartialEq>(
+    worker: &Worker,
+    wanted: impl Fn(&Ledger) -> Option<R> + Copy,
+    due: impl Fn(&Ledger, &License) -> Option<Mail> + Copy,
+) {
     let (mut done, mut after) = (None, None);
     loop {
         if worker.leads_after(PAUSE).await
             && let Some(round) = worker.cluster.ledger(wanted).filter(|round| done != Some(*round))
         {
-            match remind(&worker, is_manual, after).await {
+            match remind(worker, due, after).await {
                 Ok(None) => (done, after) = (Some(round), None),
                 Ok(last) => after = last,
                 Err(error) => tracing::warn!(%error, "could not queue reminders"),
@@ -48,14 +73,14 @@ pub async fn run((worker, is_manual): (Worker, IsManual)) {
 /// Queues one transaction of reminders, and returns the license after which to continue.
 async fn remind(
     worker: &Worker,
-    is_manual: IsManual,
+    due: impl Fn(&Ledger, &License) -> Option<Mail>,
     mut after: Option<LicenseId>,
 ) -> Result<Option<LicenseId>, CommitError> {
     let mut transaction = Transaction::default();
     loop {
         after = worker.cluster.ledger(|ledger| {
             for (nth, license) in (1..).zip(ledger.licenses(after)) {
-                if let Some(mail) = due(license, ledger.at()).filter(|_| is_manual(ledger, license.id)) {
+                if let Some(mail) = due(ledger, license) {
                     queue(ledger, &mut transaction, mail);
                 }
                 if nth == LICENSES_PER_LOCK || transaction.is_half_full() {
@@ -69,6 +94,21 @@ async fn remind(
         }
         tokio::task::yield_now().await;
     }
+}
+
+/// Returns the mail for a license that has just fallen back. After a refund, the mail about the refund says so.
+fn fall(ledger: &Ledger, license: &License) -> Option<Mail> {
+    ledger.fallen_back(license.id)?;
+    let statements = ledger.statements(license);
+    let is_recent = ledger.at().since(statements.works_until()) <= FALL_RECENT;
+    let is_in_use = license.status == LicenseStatus::Active && !ledger.is_unused(license.id);
+    (is_recent && is_in_use && !statements.sale.is_returned).then(|| Mail {
+        customer: license.customer,
+        license: license.id,
+        object: license.id.to_string(),
+        attempt: statements.end().ms(),
+        notice: Notice::Ended,
+    })
 }
 
 /// Returns the reminder that is due for a license, if any. A reminder that would fall before the license's start is

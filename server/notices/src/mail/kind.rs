@@ -181,6 +181,35 @@ impl Kind {
         }
     }
 
+    /// The default subject and text for a license that a free plan follows. `None` if the kind says nothing about an end.
+    pub(crate) const fn wording_with_free_plan(self) -> Option<(&'static str, &'static str)> {
+        let usual = self.definition().subject;
+        Some(match self {
+            Self::TrialEnding => (
+                usual,
+                "Your trial of {product} ends on {date}.\n\nIf you pay for {plan}, you keep it after that day.",
+            ),
+            Self::PaymentFailed => (
+                usual,
+                "{cause}\n\nYou have {plan} until {date}. To keep it, pay the open invoice. You can use another payment \
+                 method for that.",
+            ),
+            Self::Cancelled => (
+                usual,
+                "Your subscription to {product} is cancelled and will not renew.\n\n{cause}\n\nYou have {plan} until {date}.",
+            ),
+            Self::Ending => (
+                "{product} {plan} ends on {date}",
+                "Your plan {plan} for {product} ends on {date}.\n\nTo keep it after that day, contact us about a renewal.",
+            ),
+            Self::Ended => (
+                "Your license for {product} is now on {free_plan}",
+                "Your plan {plan} for {product} has ended.",
+            ),
+            _ => return None,
+        })
+    }
+
     pub(crate) const fn definition(self) -> Definition {
         match self {
             Self::Key => Definition {

@@ -149,6 +149,7 @@ pub fn queue_with_cause(ledger: &Ledger, transaction: &mut Transaction, mail: Ma
         | Kind::Upgraded => {
             format!("/portal/licenses/{}", mail.license)
         }
+        Kind::Ended if ledger.fallen_back(mail.license).is_some() => format!("/portal/licenses/{}", mail.license),
         _ => "/portal/billing".to_owned(),
     };
     let message = Message {

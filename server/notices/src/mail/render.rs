@@ -3,9 +3,10 @@
 use jiff::tz::TimeZone;
 use ledger::Ledger;
 use ledger::catalogue::Branding;
-use ledger::catalogue::LicenseStatus;
+use ledger::catalogue::{License, LicenseStatus};
 use ledger::time::At;
 use usher_api::counting::{Count, LicenseKind, UNLIMITED};
+use usher_api::free_plan::{as_sold, fallen_from, free_plan_of};
 use usher_api::time_zone;
 use usher_licenses::catalogue::activation::{Activation, KEY};
 
@@ -18,6 +19,10 @@ use crate::branding::{Links, Logo};
 const LAYOUT: &str = include_str!("layout.html");
 const KEY_STYLE: &str = "padding:12px;background:#f4f5f7;font:15px Menlo,Consolas,monospace";
 const DEFAULT_COLOUR: &str = "#1c2024";
+const THEN_FREE: &str =
+    "When {plan} ends, your license continues on {free_plan}, with the same key. You can return to {plan} at any time.";
+const NOW_FREE: &str =
+    "Your license is now on {free_plan}, with the same key. The customer portal shows how to return to {plan}.";
 
 /// Everything that the text of a mail is made of.
 pub(crate) struct Letter {
@@ -93,7 +98,7 @@ impl Letter {
             None => "You can show the key in the customer portal.",
         };
         let is_secret = kind.has_secret_link() && !message.is_test;
-        Self {
+        let mut letter = Self {
             template: Template::of(ledger, kind),
             kind,
             branding: ledger.branding(),
@@ -113,6 +118,28 @@ impl Letter {
             } else {
                 Some(page)
             },
+        };
+        if let Some(license) = message.license.and_then(|id| ledger.license(id)) {
+            letter.add_free_plan(ledger, license);
+        }
+        letter
+    }
+
+    /// Makes a mail about an end say which free plan follows. A vendor's own text stays, and gets the same last paragraph.
+    fn add_free_plan(&mut self, ledger: &Ledger, license: &License) {
+        if let Some((subject, body)) = self.kind.wording_with_free_plan()
+            && let Some(free) = free_plan_of(ledger, license)
+            && let Some(paid) = ledger.plan(as_sold(ledger, license).plan)
+        {
+            let follows = if self.kind == Kind::Ended { NOW_FREE } else { THEN_FREE };
+            self.template.subject.get_or_insert_with(|| subject.to_owned());
+            self.template.body = Some(format!(
+                "{}\n\n{follows}",
+                self.template.body.as_deref().unwrap_or(body)
+            ));
+            self.values.retain(|(name, _)| *name != "plan");
+            self.values
+                .extend([("plan", paid.name.to_string()), ("free_plan", free.name.to_string())]);
         }
     }
 
@@ -249,6 +276,13 @@ fn values(ledger: &Ledger, message: &Message) -> Vec<(&'static str, String)> {
         let outcome = match message.customer {
             // If the license has moved to another customer, the payer must not learn its details.
             Some(payer) if payer != license.customer => "The license belongs to another customer now.".to_owned(),
+            _ if !has_ended && let Some(paid) = fallen_from(ledger, license) => {
+                let plans = [("plan", paid.name.to_string()), ("free_plan", plan.name.to_string())];
+                format!(
+                    "{} {which}",
+                    fill(NOW_FREE, |name| find(&plans, name).unwrap_or_default())
+                )
+            }
             _ if has_ended => format!("Your license has ended. {which}"),
             _ => format!("Your license now has the plan {}, with {includes}. {which}", plan.name),
         };

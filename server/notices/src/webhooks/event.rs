@@ -85,6 +85,9 @@ pub enum EventType {
     /// A meter's period with use has ended.
     #[serde(rename = "meter.period_closed")]
     MeterPeriodClosed,
+    /// A license has ended, and is now on the free plan that follows.
+    #[serde(rename = "license.fell_back")]
+    LicenseFellBack,
 }
 
 /// An event for the vendor's systems.

@@ -150,7 +150,7 @@ async fn read_audit(worker: &Worker, range: Range<u64>, found: &mut Vec<Found>) 
                 });
             let all = Occurrence::of(&leaf).into_iter().chain(near_end(&leaf)).chain(by_plan);
             let all = all.chain(Occurrence::of_parts(&leaf));
-            let all = all.filter(|occurrence| !worker.cluster.ledger(|ledger| occurrence.is_of_unused_key(ledger)));
+            let all = all.filter(|occurrence| !worker.cluster.ledger(|ledger| occurrence.is_left_out(ledger)));
             let new = all.filter(|occurrence| seen.insert(occurrence.clone()));
             found.extend(new.map(|occurrence| (occurrence, leaf.at, Some(leaf.index))));
             // One change of a plan can concern every license.
@@ -188,7 +188,7 @@ async fn read_ends(worker: &Worker, after: At, until: At, found: &mut Vec<Found>
             for license in ledger.licenses(last.take()).take(CHUNK.into()) {
                 let since = after.max(license.created_at);
                 let due = ends_of(license).filter(|(_, at, _)| since < *at && *at <= until);
-                found.extend(due.filter(|(occurrence, ..)| !occurrence.is_of_unused_key(ledger)));
+                found.extend(due.filter(|(occurrence, ..)| !occurrence.is_left_out(ledger)));
                 last = Some(license.id);
             }
         });

@@ -9,11 +9,13 @@ use ledger::command::Command;
 use ledger::id::{ActivationNo, CustomerId, LicenseId, Seq};
 use ledger::meter::{self, MeterEvent};
 use ledger::outcome::Rejection;
+use ledger::sale::Statement;
 use ledger::sharing::Counter;
 use ledger::time::Hour;
 use serde_json::{Value, json};
 use usher_api::Timestamp;
 use usher_api::counting::{Count, LicenseKind};
+use usher_api::free_plan::{as_sold, free_plan_of};
 use usher_api::http::gap::PeriodIdentity;
 use usher_api::http::meter::Balance;
 use usher_licenses::catalogue::license_status::Status;
@@ -112,6 +114,9 @@ impl Occurrence {
                     Command::ExtendLicense {
                         expires_at: Some(end), ..
                     } if *end <= leaf.at => (EventType::LicenseExpired, license()?, end.ms()),
+                    Command::StateLicense(state) if state.statements.contains(&Statement::FallBack) => {
+                        (EventType::LicenseFellBack, license()?, seq)
+                    }
                     // These records cause no event. Settings follow the record of a license's creation or change, which
                     // already causes one. Rules and meters are not part of an event's data.
                     Command::SetLicense(_)
@@ -164,9 +169,17 @@ impl Occurrence {
         }
     }
 
+    /// Whether this gives no event. A license that falls back does not expire.
+    pub(super) fn is_left_out(&self, ledger: &Ledger) -> bool {
+        let falls_back = |id| ledger.license(id).is_some_and(|it| free_plan_of(ledger, it).is_some());
+        self.is_of_unused_key(ledger)
+            || (self.kind == EventType::LicenseExpired
+                && matches!(self.subject, Subject::License(id) if falls_back(id)))
+    }
+
     /// Whether this can happen to all unused keys of a batch at once. Such events are left out, because those of real
     /// sales would wait behind them.
-    pub(super) fn is_of_unused_key(&self, ledger: &Ledger) -> bool {
+    fn is_of_unused_key(&self, ledger: &Ledger) -> bool {
         use EventType::{LicenseCreated, LicenseExpired, LicenseExpiringSoon, LicenseReinstated, LicenseSuspended};
         matches!(
             self.kind,
@@ -177,7 +190,13 @@ impl Occurrence {
     /// The event, with the current state of its subject.
     pub(super) fn event(self, ledger: &Ledger) -> Option<Event> {
         let (object, data) = match self.subject {
-            Subject::License(id) => (id.to_string(), license(ledger, id)?),
+            Subject::License(id) => {
+                let mut data = license(ledger, id)?;
+                if self.kind == EventType::LicenseFellBack {
+                    data["previous_plan"] = json!(ledger.plan(as_sold(ledger, ledger.license(id)?).plan)?.code);
+                }
+                (id.to_string(), data)
+            }
             Subject::Unit(id, unit) => {
                 let mut data = license(ledger, id)?;
                 data["unit"] = json!(&*unit);

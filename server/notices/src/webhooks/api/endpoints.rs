@@ -1,5 +1,7 @@
 //! Webhook endpoints.
 
+use std::collections::BTreeSet;
+
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -7,6 +9,7 @@ use ledger::Ledger;
 use ledger::id::DocumentId;
 use ledger::people::Role;
 use ledger::time::Span;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -179,7 +182,7 @@ pub(super) async fn create_webhook(
     let endpoint = Endpoint {
         cluster: api.cluster().ledger(Ledger::cluster_id),
         url: checked(&api, &request.value.url)?,
-        events: request.value.events.into_iter().collect(),
+        events: checked_events(&api, request.value.events)?,
         secret: Endpoint::new_secret(api.lookup(), &api.draw()),
         previous: None,
         disabled: None,
@@ -194,6 +197,14 @@ pub(super) async fn create_webhook(
         .audit("create_webhook", Some(&id.to_string()));
     caller.commit(&api, &request.bytes, transaction).await?;
     Ok(shown_with_secret(&api, &caller, &id.to_string())?.created(&format!("/webhooks/{id}")))
+}
+
+/// A node of 0.5.0 cannot read an endpoint with an event that it does not know.
+fn checked_events(api: &Api, events: Vec<EventType>) -> Result<BTreeSet<EventType>, ApiError> {
+    if events.contains(&EventType::LicenseFellBack) {
+        api.require(Feature::Sales, "events")?;
+    }
+    Ok(events.into_iter().collect())
 }
 
 /// Get a webhook endpoint.
@@ -232,7 +243,7 @@ pub(super) async fn change_webhook(
         (endpoint.url, endpoint.failing_since) = (checked(&api, url)?, None);
     }
     if let Some(events) = change.events {
-        endpoint.events = events.into_iter().collect();
+        endpoint.events = checked_events(&api, events)?;
     }
     if let Some(enabled) = change.enabled {
         endpoint.disabled = (!enabled).then_some(DisabledReason::Manual);
