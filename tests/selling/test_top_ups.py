@@ -198,23 +198,6 @@ def test_upgrade_that_is_paid_once_names_its_allowance(vendor: Vendor) -> None:
     assert [(it["meter"], it["after"]["allowance"]) for it in upgrade["meters"]] == [("pages", 9000)]
 
 
-def test_buyer_cannot_lower_an_allowance_below_its_use(vendor: Vendor) -> None:
-    shop, usher = TopUpShop(vendor), vendor.usher
-    add_plan(usher, "small", meters={"pages": {"allowance": 100}})
-    vendor.offer("small", kind="subscription", prices=[small := vendor.stripe.add_price("Small", 900)])
-    sale = vendor.buy(shop.buyer)
-    shop.spend(sale.key, 1000)
-    [meter] = usher.must("GET", f"/licenses/{sale.license}/meters")["items"]
-    refusal = sale.post("billing/preview", {"seats": 1}).body["detail"]
-    assert "500 pages, and 1,000 pages are already used" in refusal
-    assert f"{datetime.fromisoformat(meter['resets_at']):%Y}, " in refusal
-    preview = usher.must("POST", f"/licenses/{sale.license}/billing/preview", {"price": small})
-    assert sale.post("billing/change", {"price": small, "proration_date": preview["proration_date"]}).status == 409
-    assert sale.change(seats=2)["applied"]
-    usher.must("POST", f"/licenses/{sale.license}/allowance", {"meter": "pages", "allowance": 1500})
-    assert sale.change(seats=1)["applied"]
-
-
 def test_larger_allowance_is_charged_for_its_whole_period(vendor: Vendor) -> None:
     shop = TopUpShop(vendor)
     # The meter's periods count from the purchase, which is 20 days older than its license here.

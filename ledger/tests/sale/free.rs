@@ -170,7 +170,9 @@ fn one_license_of_a_customer_falls_back() {
     assert_eq!(life.0.ledger.free_plan_after(life.license()), Some(FREE));
     life.go_to(date(2, 2));
     assert_eq!(life.0.ledger.free_plan_after(life.license()), None);
-    life.go_to(date(3, 1));
+    life.0.at = date(3, 1);
+    life.0.is_checked = true;
+    life.0.apply_as(Actor::System, Command::Tick);
     assert_eq!((life.0.ledger.license(other).unwrap().plan, life.has().0), (FREE, PRO));
     assert!(!life.work());
 }

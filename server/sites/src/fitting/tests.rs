@@ -13,6 +13,7 @@ use ledger::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, Secr
 use ledger::invariants::check_ledger;
 use ledger::outcome::{Outcome, Rejection};
 use ledger::people::User;
+use ledger::sale::{Reduction, Sale, Seller, StateLicense, Statement};
 use ledger::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, Detail, SystemUser};
 use ledger::sharing::{
     ChangeUnits, CountedFeature, Counter, Counting, Effect, Facts, Rule, Rules, Subject, Unit, UnitChange, UnitTerms,
@@ -544,4 +545,31 @@ proptest! {
         }
         check_ledger(&site.ledger).unwrap();
     }
+}
+
+#[test]
+fn a_grant_has_the_seats_of_a_waiting_reduction_only_until_its_date() {
+    let mut vendor = Cluster::vendor();
+    let plan = vendor.plan(1, terms(), &PlanSettings::default());
+    vendor.license(1, plan, 10, None, Entitlements::new());
+    let sale = Sale {
+        seller: Seller::Subscription,
+        paid_until: day(30),
+        grace_until: day(45),
+        ..vendor.ledger.statements(vendor.ledger.license(id(1)).unwrap()).sale
+    };
+    let (at, seats) = (day(30), Some(4));
+    let statements = vec![
+        Statement::NewSale(sale),
+        Statement::Reduction(Some(Reduction { at, plan, seats })),
+    ];
+    vendor.change(StateLicense::new(id(1), None, statements).into());
+    let granted = vendor.sold().remove(0);
+    let added: Vec<_> = granted
+        .settings
+        .additions
+        .iter()
+        .map(|it| (it.until, it.seats))
+        .collect();
+    assert_eq!((granted.terms.terms.seats, added), (4, vec![(at, 6)]));
 }
