@@ -9,6 +9,7 @@ import { usePermissions } from '../auth/login';
 import { StripeSetsEnd } from '../billing/StripeSetsEnd';
 import { followsStripe } from '../format/billing';
 import { canUndo, fieldName, fieldText, licenseField } from '../format/changes';
+import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { useDialog } from '../ui/useDialog';
 import { WithPlanName } from '../ui/WithPlanName';
@@ -32,13 +33,14 @@ async function readCurrent({ command, subject }: Record) {
   if (command === 'update_plan') {
     const plan = await body(api.GET('/api/v1/plans/{id}', { params }));
     const field = (name: string) => (plan as { [field: string]: unknown })[name];
-    return { version: plan.version, field, isSubscribed: false };
+    return { version: plan.version, field, isSubscribed: false, hasFreePlan: false };
   }
   const license = await body(api.GET('/api/v1/licenses/{id}', { params }));
   return {
     version: license.version,
     field: (name: string) => licenseField(license, name),
     isSubscribed: followsStripe(license),
+    hasFreePlan: Boolean(license.falls_back_to ?? license.fell_back),
   };
 }
 
@@ -60,17 +62,24 @@ function UndoDialog({ record, onClose }: { record: Record; onClose: () => void }
     onDone: onClose,
   });
   const now = current.data;
+  // A license on its free plan has no end either. Restoring that would give it the paid plan forever.
+  const givesForever = now?.hasFreePlan && changes.some(({ field, before }) => field === 'expires_at' && !before);
   return (
     <FormDialog
       title={`Undo the change of ${about_name ?? subject}`}
       submit="Undo"
       busy={save.isPending}
-      waits={!now}
+      waits={!now || givesForever}
       error={save.error ?? current.error}
-      onSubmit={() => now && save.mutate(now.version)}
+      onSubmit={() => now && !givesForever && save.mutate(now.version)}
       onClose={onClose}
     >
       {command === 'extend_license' && now?.isSubscribed && <StripeSetsEnd />}
+      {givesForever && (
+        <Callout tone="warn">
+          This would give the license its paid plan without an end. To change its end, use Extend on its page.
+        </Callout>
+      )}
       <table className="diff">
         <thead>
           <tr>

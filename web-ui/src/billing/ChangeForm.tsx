@@ -98,7 +98,7 @@ function Cost({ preview }: { preview: Preview }) {
     <>
       {waits ? (
         <Callout title={`This change applies on ${dateText(waits.until)}`}>
-          {`${waits.reason} Until then, you keep what you have paid for, and can withdraw the change. Nothing is charged or credited now.`}
+          {`${waits.reason} Until that date, you keep what you have paid for, and can withdraw the change. Nothing is charged or credited now.`}
         </Callout>
       ) : (
         <AmountList

@@ -201,7 +201,7 @@ function Existing({ chosen }: { chosen: Chosen }) {
               <Callout tone="warn" title={`You are already on ${free.license.plan.name}`}>
                 <div>
                   Your key that ends with {free.license.key_hint} still works. {price && `${separate} `}To get a paid
-                  plan for it, go to <Link to="/portal/billing">Billing</Link>.
+                  plan for that key, go to <Link to="/portal/billing">Billing</Link>.
                 </div>
               </Callout>
             )}
