@@ -119,7 +119,7 @@ async fn an_ended_license_gets_the_free_plan_with_the_setting_and_no_import_chan
         plan["warnings"][0]["problem"],
         "gives the plan Free to 1 ended license now"
     );
-    let free = fallen(&server, &path).await;
+    fallen(&server, &path).await;
 
     for terms in [format!("pro,5,{}", text(&license["expires_at"])), "free,,".to_owned()] {
         let table = format!("Reference,Customer,Key,Plan,Seats,Ends\ncrm-1,Acme,{key},{terms}\n");
@@ -127,5 +127,5 @@ async fn an_ended_license_gets_the_free_plan_with_the_setting_and_no_import_chan
         assert_eq!(report["licenses"][0]["state"], "unchanged", "{report}");
     }
     assert!(fall_back_to(&server, Value::Null).await["falls_back_to"].is_null());
-    assert_eq!(server.get(&path).await.expect(200)["fell_back"], free["fell_back"]);
+    assert_eq!(server.get(&path).await.expect(200)["status"], "expired");
 }

@@ -30,13 +30,13 @@ impl Schedule {
         }
     }
 
-    /// The license with the earliest time, if that has come.
+    /// The license whose time has come last.
     pub(crate) fn due(&self, now: At) -> Option<LicenseId> {
-        let (at, license) = self.by_time.first()?;
-        (*at <= now).then_some(*license)
+        let mut passed = self.by_time.range(..=(now, LicenseId::from_bytes([u8::MAX; 16])));
+        passed.next_back().map(|(_, license)| *license)
     }
 
     pub(crate) fn is_due(&self, license: LicenseId, now: At) -> bool {
-        self.due(now).is_some() && self.by_license.get(&license).is_some_and(|at| *at <= now)
+        self.by_license.get(&license).is_some_and(|at| *at <= now)
     }
 }

@@ -88,7 +88,7 @@ pub(crate) fn falls_back_only_after_its_end(step: Step<'_>) -> Verdict {
 /// How many more audit leaves a step may have, because licenses were reduced, or have got or lost the free plan.
 pub(crate) fn timed_leaves(step: Step<'_>) -> usize {
     let is_changed = |(id, was): &(&LicenseId, &LicenseBefore)| {
-        was.statements.free.is_some() != step.after.fallen_back(**id).is_some()
+        was.statements.free.as_ref().map(|it| it.plan) != step.after.fallen_back(**id).map(|it| it.plan)
             || (was.statements.next.is_some() && step.after.sales.stored(**id).is_none_or(|it| it.next.is_none()))
     };
     4 * step.before.licenses.iter().filter(is_changed).count()

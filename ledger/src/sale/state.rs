@@ -5,9 +5,11 @@ use std::collections::BTreeSet;
 use crate::id::{CustomerId, LicenseId, ProductId};
 use crate::meter::Period;
 use crate::row::rows::Rows;
-use crate::sale::{LastChange, Statements, StatementsOfLicense};
+use crate::sale::{Free, LastChange, Statements, StatementsOfLicense};
 use crate::schedule::Schedule;
 use crate::time::At;
+
+type Owner = (CustomerId, ProductId);
 
 /// The statements of licenses, and the changes that can be undone.
 #[derive(Debug, Default)]
@@ -16,8 +18,10 @@ pub(crate) struct Sales {
     pub(crate) last_changes: Rows<LastChange>,
     /// The dates of the reductions that wait.
     pub(crate) reductions: Schedule,
-    /// The licenses that have fallen back to a free plan.
-    pub(crate) free: BTreeSet<((CustomerId, ProductId), LicenseId)>,
+    /// The licenses that have fallen back to a free plan, each with its end.
+    pub(crate) free: BTreeSet<(Owner, At, LicenseId)>,
+    /// Grows when a license falls back. It differs between nodes, so no rule reads it.
+    pub(crate) falls: u64,
 }
 
 impl Sales {
@@ -28,29 +32,31 @@ impl Sales {
     pub(crate) fn put(&mut self, license: LicenseId, statements: Statements) {
         self.remove(license);
         self.reductions.set(license, statements.next.as_ref().map(|it| it.at));
-        self.free.extend(statements.free.as_ref().map(|it| (it.owner, license)));
+        self.free.extend(free_entry(license, &statements));
+        self.falls += u64::from(statements.free.is_some());
         self.statements.put(StatementsOfLicense { license, statements });
     }
 
     pub(crate) fn remove(&mut self, license: LicenseId) {
         self.reductions.set(license, None);
-        if let Some(free) = self.statements.remove(license).and_then(|row| row.statements.free) {
-            self.free.remove(&(free.owner, license));
+        let row = self.statements.remove(license);
+        if let Some(entry) = row.and_then(|row| free_entry(license, &row.statements)) {
+            self.free.remove(&entry);
         }
     }
 
-    /// A license of a customer and product that has fallen back.
-    pub(crate) fn free_of(&self, owner: (CustomerId, ProductId)) -> Option<LicenseId> {
-        let (of, license) = self.free.range((owner, LicenseId::from_bytes([0; 16]))..).next()?;
-        (*of == owner).then_some(*license)
+    /// The licenses of a customer and product that have fallen back, the latest end first. Between commands, there is
+    /// at most one.
+    pub(crate) fn free_of(&self, owner: Owner) -> impl Iterator<Item = (At, LicenseId)> {
+        let [first, last] = [0, u8::MAX].map(|byte| LicenseId::from_bytes([byte; 16]));
+        let own = self.free.range((owner, At::default(), first)..=(owner, At::MAX, last));
+        own.rev().map(|(_, end, license)| (*end, *license))
     }
 
-    /// Follows a license that moves to another customer.
-    pub(crate) fn move_to(&mut self, license: LicenseId, customer: CustomerId) {
-        if let Some(mut statements) = self.stored(license).cloned()
-            && let Some(free) = &mut statements.free
-        {
-            free.owner.0 = customer;
+    /// Changes the free plan of a license that has one.
+    pub(crate) fn change_free(&mut self, license: LicenseId, change: impl FnOnce(Free) -> Option<Free>) {
+        if let Some(mut statements) = self.stored(license).filter(|it| it.free.is_some()).cloned() {
+            statements.free = statements.free.and_then(|free| change(*free)).map(Box::new);
             self.put(license, statements);
         }
     }
@@ -68,9 +74,9 @@ impl Sales {
         Schedule::of(rows.filter_map(|row| Some((row.license, row.statements.next.as_ref()?.at))))
     }
 
-    fn free_of_rows(&self) -> impl Iterator<Item = ((CustomerId, ProductId), LicenseId)> {
+    fn free_of_rows(&self) -> impl Iterator<Item = (Owner, At, LicenseId)> {
         let rows = self.statements.iter();
-        rows.filter_map(|row| Some((row.statements.free.as_ref()?.owner, row.license)))
+        rows.filter_map(|row| free_entry(row.license, &row.statements))
     }
 
     /// Call this when licenses change without a new version. An undo would return their outdated values.
@@ -109,4 +115,8 @@ impl Sales {
             self.last_changes.remove(oldest.license);
         }
     }
+}
+
+fn free_entry(license: LicenseId, statements: &Statements) -> Option<(Owner, At, LicenseId)> {
+    Some((statements.free.as_ref()?.owner, statements.works_until(), license))
 }

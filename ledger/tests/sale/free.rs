@@ -153,7 +153,7 @@ fn a_suspended_license_falls_back_only_when_its_suspension_ends() {
 }
 
 #[test]
-fn one_license_of_a_customer_falls_back() {
+fn the_license_of_a_customer_that_ended_last_has_the_free_plan() {
     let mut life = Life::subscribed();
     let other = license_id(6);
     life.0.apply(Command::CreateLicense(CreateLicense {
@@ -167,14 +167,27 @@ fn one_license_of_a_customer_falls_back() {
         expires_at: Some(date(2, 1)),
         entitlements: [].into(),
     }));
-    assert_eq!(life.0.ledger.free_plan_after(life.license()), Some(FREE));
+    let plans = |life: &Life| (life.0.ledger.license(other).unwrap().plan, life.has().0);
     life.go_to(date(2, 2));
-    assert_eq!(life.0.ledger.free_plan_after(life.license()), None);
+    assert_eq!(plans(&life), (FREE, PRO));
+    assert_eq!(life.0.ledger.free_plan_after(life.license()), Some(FREE));
     life.0.at = date(3, 1);
     life.0.is_checked = true;
     life.0.apply_as(Actor::System, Command::Tick);
-    assert_eq!((life.0.ledger.license(other).unwrap().plan, life.has().0), (FREE, PRO));
-    assert!(!life.work());
+    assert_eq!(plans(&life), (PRO, FREE));
+    assert!(!life.0.ledger.is_behind());
+}
+
+#[test]
+fn licenses_follow_a_setting_that_is_removed_and_made_again() {
+    let mut life = Life::subscribed();
+    life.go_to(date(3, 1));
+    life.0.is_checked = true;
+    life.0.apply(set(PRO, vec![PlanSetting::FallsBackTo(None)]));
+    assert_eq!(life.has(), (PRO, Some(2), Some(date(2, 25))));
+    life.0.apply(falls_back(PRO, FREE));
+    life.go_to(date(3, 2));
+    assert_eq!(life.has().0, FREE);
 }
 
 #[test]
@@ -243,6 +256,12 @@ fn the_computers_that_were_used_last_keep_the_seats_of_the_free_plan() {
         _ => false,
     });
     assert_eq!(runs, [false, false, true]);
+
+    // After a payment for one seat, the newer computers have the usual time to make room.
+    world.wait(Span::from_secs(10));
+    let paid = vec![Statement::Seats(Some(1)), Statement::End(None)];
+    world.apply(StateLicense::new(LICENSE, None, paid).into());
+    assert_eq!(world.ledger.over_seats_for(LICENSE), Some(days(14)));
 }
 
 #[test]

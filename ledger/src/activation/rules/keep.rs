@@ -28,7 +28,7 @@ impl Ledger {
     pub(crate) fn check_may_run(&self, terms: ResolvedLicense<'_>, row: &Activation) -> Result<(), Rejection> {
         self.check_trial(terms, row.trial_ends_at)?;
         let is_late = self.time_over_seats(terms) == Some(Span::default());
-        if is_late && self.surplus(row.license).contains(row) {
+        if is_late && self.is_surplus(terms, row) {
             return Err(self.seat_budget(terms, None).no_seat(terms.plan.terms.ttl));
         }
         Ok(())
@@ -72,6 +72,15 @@ impl Ledger {
     pub(crate) fn settle_over_seats(&mut self, license: LicenseId) {
         if let Some(turnover) = self.changed_turnover(license) {
             self.activations.turnover.put(turnover);
+        }
+    }
+
+    /// Gives a license that has left its free plan the whole grace period, if it has more activations than seats.
+    pub(crate) fn restart_over_seats(&mut self, license: LicenseId) {
+        if let Some(mut turnover) = self.activations.turnover.get(license).copied() {
+            turnover.over_seats_until = None;
+            self.activations.turnover.put(turnover);
+            self.settle_over_seats(license);
         }
     }
 

@@ -4,7 +4,7 @@ use std::ops::Bound;
 
 use crate::activation::{Activation, ActivationTerms, Hardware, Mover, Moves, Surplus, Turnover};
 use crate::actor::Actor;
-use crate::catalogue::License;
+use crate::catalogue::{License, ResolvedLicense};
 use crate::id::{ActivationNo, LicenseId, PlanId};
 use crate::ledger::Ledger;
 use crate::time::Span;
@@ -88,6 +88,16 @@ impl Ledger {
         let mut uses: Vec<_> = (self.activations.of(license, None).map(|row| (row.seen_at, row.no))).collect();
         let last = uses.len() - terms.limit() as usize - 1;
         Surplus::UsedUntil(*uses.select_nth_unstable(last).1)
+    }
+
+    /// Whether [`Self::surplus`] contains an activation. For most that it contains, this reads only a few rows.
+    pub(crate) fn is_surplus(&self, terms: ResolvedLicense<'_>, row: &Activation) -> bool {
+        if self.fallen_back(row.license).is_none() {
+            return self.surplus(row.license).contains(row);
+        }
+        let (all, seats) = (self.activations.of(row.license, None).rev(), terms.limit() as usize);
+        let used_later = all.filter(|other| (other.seen_at, other.no) > (row.seen_at, row.no));
+        used_later.take(seats).count() == seats
     }
 
     pub(crate) fn first_beyond(&self, license: LicenseId, seats: u32) -> Option<ActivationNo> {

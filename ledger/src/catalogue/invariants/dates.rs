@@ -103,13 +103,15 @@ fn builds_are_covered(step: Step<'_>) -> Verdict {
     })
 }
 
-/// The grace period for having more activations than seats starts with its full length, and is never moved afterwards.
+/// The grace period for having more activations than seats starts with its full length, and moves only when
+/// the license leaves a free plan.
 fn excess_ends(step: Step<'_>) -> Verdict {
     let rows = step.after.activations.turnover.iter();
     rows.filter(|_| step.after.site().is_none()).try_for_each(|row| {
         let whole = step.after.session_time().after(OVER_SEATS_FOR);
         let expected = turnover_before(step, row.license).over_seats_until.unwrap_or(whole);
-        let holds = row.over_seats_until.is_none_or(|until| until == expected);
+        let was_free = (step.before.licenses.get(&row.license)).is_some_and(|it| it.statements.free.is_some());
+        let holds = (row.over_seats_until).is_none_or(|until| until == expected || (was_free && until == whole));
         require("SignedWithinTerms", holds, || format!("{row:?}, not {expected:?}"))
     })
 }

@@ -201,6 +201,7 @@ impl Ledger {
             reason: Arc::clone(reason),
         };
         let outcome = self.change_license(license);
+        self.sales.change_free(id, |_| None);
         self.free_with_permits(id);
         Ok(outcome)
     }
@@ -224,11 +225,12 @@ impl Ledger {
             self.leave_customer(&license);
         }
         license.customer = to;
-        self.sales.move_to(id, to);
         if self.is_redeemable(id) {
             self.change_license_settings(id, &[LicenseSetting::Redeemable(false)]);
         }
-        Ok(self.change_license(license))
+        let outcome = self.change_license(license);
+        self.move_free_plan(id, to);
+        Ok(outcome)
     }
 
     /// Leaves a license's past with its present customer.

@@ -19,7 +19,12 @@ impl Ledger {
 
     /// The license of a customer and product that has fallen back.
     pub fn free_license_of(&self, customer: CustomerId, product: ProductId) -> Option<LicenseId> {
-        self.sales.free_of((customer, product))
+        self.sales.free_of((customer, product)).next().map(|(_, it)| it)
+    }
+
+    /// A number that grows whenever a license falls back, and differs between nodes; `None` if none has.
+    pub fn falls(&self) -> Option<u64> {
+        (!self.sales.free.is_empty()).then_some(self.sales.falls)
     }
 
     /// The free plan that a license would get if it ended now; `None` if it would expire, or has that plan already.
@@ -45,8 +50,10 @@ impl Ledger {
     /// Gives a license the free plan if it has ended, and takes it away if not. `own` are its own entitlements.
     pub(super) fn follow_end(&self, license: &License, statements: &mut Statements, own: &mut Entitlements) {
         let has_ended = statements.works_until() <= self.meta.at;
-        if has_ended && !statements.is_contested && statements.free.is_some() && self.fallen_back(license.id).is_some()
-        {
+        let target = self.plan_settings(statements.paid_terms().plan).falls_back_to;
+        let keeps = |free: &Free| target == Some(free.plan) && self.ends_last(license.id, free.owner, statements);
+        let has_it = self.fallen_back(license.id).is_some() && statements.free.as_deref().is_some_and(keeps);
+        if has_ended && has_it && !statements.is_contested {
             return;
         }
         for (name, value) in statements.free.take().into_iter().flat_map(|it| it.entitlements) {
@@ -58,6 +65,12 @@ impl Ledger {
         }
     }
 
+    /// Whether no license of this customer and product that ends later has fallen back.
+    fn ends_last(&self, license: LicenseId, owner: (CustomerId, ProductId), statements: &Statements) -> bool {
+        let mut others = self.sales.free_of(owner).filter(|(_, other)| *other != license);
+        others.all(|other| other < (statements.works_until(), license))
+    }
+
     fn new_free(&self, license: &License, statements: &Statements) -> Option<Free> {
         let (id, paid) = (license.id, statements.paid_terms().plan);
         let plan = self.plan(self.plan_settings(paid).falls_back_to?)?;
@@ -67,9 +80,8 @@ impl Ledger {
         // Its own amounts would override those of the free plan.
         let has_own_units = self.catalogue.settings.listed(id).own_units.is_some()
             || (self.sharing.licenses.get(id)).is_some_and(|row| !row.own.is_empty());
-        let is_only = self.sales.free_of(owner).is_none_or(|other| other == id);
         let fits = self.is_same_kind(license.plan, plan.id) && !(has_own_units && settings.units.is_some());
-        (fits && is_only && !is_stopped && !is_elsewhere).then(|| Free {
+        (fits && self.ends_last(id, owner, statements) && !is_stopped && !is_elsewhere).then(|| Free {
             plan: plan.id,
             owner,
             updates_until: (settings.updates_days).map(|days| self.meta.at.after(Span::from_days(days.into()))),

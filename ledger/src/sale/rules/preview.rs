@@ -58,7 +58,9 @@ impl Ledger {
         }
         // These decide whether the license may fall back.
         let owner = (terms.license.customer, terms.product.id);
-        copy.sales.free.extend(self.sales.free_of(owner).map(|it| (owner, it)));
+        copy.sales
+            .free
+            .extend(self.sales.free_of(owner).map(|(end, it)| (owner, end, it)));
         if let Some(marker) = self.documents.get(at_site_key(id)) {
             copy.documents.put(marker.clone());
         }

@@ -2,7 +2,7 @@
 
 use crate::actor::Actor;
 use crate::catalogue::{License, LicenseSetting, Plan};
-use crate::id::LicenseId;
+use crate::id::{CustomerId, LicenseId, PlanId};
 use crate::ledger::Ledger;
 use crate::sale::{Reduction, StateLicense, Statement};
 use crate::time::At;
@@ -59,11 +59,42 @@ impl Ledger {
 
     /// Call this after the clock was set back. Licenses that had ended only by the wrong clock get their plan again.
     pub(crate) fn return_paid_plans(&mut self) {
-        let has_time =
-            |license: &LicenseId| (self.sales.stored(*license)).is_some_and(|it| it.works_until() > self.meta.at);
-        let free = self.sales.free.iter().map(|(_, license)| *license);
-        for license in free.filter(has_time).collect::<Vec<_>>() {
+        self.compute_fallen_again(|ledger, end, _| end > ledger.meta.at);
+    }
+
+    /// Call this after a plan has got another free plan, or none.
+    pub(crate) fn follow_free_plan(&mut self, plan: PlanId) {
+        self.compute_fallen_again(|ledger, _, license| {
+            (ledger.sales.stored(license)).is_some_and(|it| it.paid_terms().plan == plan)
+        });
+    }
+
+    fn compute_fallen_again(&mut self, is_affected: impl Fn(&Self, At, LicenseId) -> bool) {
+        let affected = self
+            .sales
+            .free
+            .iter()
+            .filter(|(_, end, it)| is_affected(self, *end, *it));
+        for license in affected.map(|(.., it)| *it).collect::<Vec<_>>() {
             self.compute_again(license);
+        }
+    }
+
+    /// Call this after a license has moved to another customer.
+    pub(crate) fn move_free_plan(&mut self, license: LicenseId, customer: CustomerId) {
+        self.sales.change_free(license, |mut free| {
+            free.owner.0 = customer;
+            Some(free)
+        });
+        self.keep_one_free(license);
+    }
+
+    /// If a license has fallen back: of those of its customer and product, only the one that ended last keeps the plan.
+    pub(super) fn keep_one_free(&mut self, license: LicenseId) {
+        let owner = self.fallen_back(license).map(|free| free.owner);
+        let earlier = owner.and_then(|owner| self.sales.free_of(owner).nth(1));
+        if let Some((_, earlier)) = earlier {
+            self.compute_again(earlier);
         }
     }
 

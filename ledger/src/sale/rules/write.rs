@@ -195,7 +195,12 @@ impl Ledger {
             self.catalogue.put_license(row);
             self.sessions.move_license_end(id, self.catalogue.license_end(id));
         }
+        let has_returned = change.before.free.is_some() && change.after.free.is_none();
         self.store_change(change, periods);
+        self.keep_one_free(id);
+        if has_returned {
+            self.restart_over_seats(id);
+        }
         if let Some(last) = last {
             self.sales.put_last_change(last);
         }

@@ -29,10 +29,7 @@ impl Ledger {
             return None;
         }
         let is_beyond = |seats| (self.first_beyond(row.license, seats)).is_some_and(|first| first <= row.no);
-        if let Some(until) = self
-            .over_seats_until(terms)
-            .filter(|_| self.surplus(row.license).contains(row))
-        {
+        if let Some(until) = self.over_seats_until(terms).filter(|_| self.is_surplus(terms, row)) {
             return Some(self.meta.at.after(until.since(self.meta.session_time)));
         }
         let reductions = self.reductions(terms, &Counter::Seats);

@@ -135,8 +135,17 @@ impl Given {
 }
 
 /// Warns that the free plan also follows licenses that have already ended. Each customer gets it for one license.
+/// Without a free plan, those that had one have expired.
 fn ended_licenses(ledger: &Ledger, plan: &Plan) -> Option<FieldError> {
-    let free = ledger.plan(ledger.plan_settings(plan.id).falls_back_to?)?;
+    let Some(free) = ledger.plan_settings(plan.id).falls_back_to else {
+        return (plan.version > 1).then(|| FieldError {
+            field: "falls_back_to".to_owned(),
+            problem:
+                "is not set, so ended licenses expire, also those that had the free plan; set it again to undo that"
+                    .to_owned(),
+        });
+    };
+    let free = ledger.plan(free)?;
     let ended = ledger.licenses(None).filter(|license| {
         as_sold(ledger, license).plan == plan.id
             && ledger.statements(license).works_until() <= ledger.at()

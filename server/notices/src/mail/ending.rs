@@ -23,9 +23,6 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// How many days before the end a customer is reminded.
 const DAYS_BEFORE: [u64; 2] = [7, 30];
 
-/// How often the licenses are read for those that have fallen back.
-const FALLS_EVERY: Span = Span::from_secs(5);
-
 /// A license that ended earlier than this gets its free plan without a mail.
 const FALL_RECENT: Span = Span::from_secs(3 * 86_400);
 
@@ -40,10 +37,7 @@ pub async fn run((worker, is_manual): (Worker, IsManual)) {
     };
     let reminder =
         |ledger: &Ledger, license: &License| due(license, ledger.at()).filter(|_| is_manual(ledger, license.id));
-    let has_falls = |ledger: &Ledger| {
-        let is_used = (ledger.plans(None)).any(|plan| ledger.plan_settings(plan.id).falls_back_to.is_some());
-        (is_used && accepts_bulk(ledger)).then(|| ledger.at().ms() / FALLS_EVERY.ms())
-    };
+    let has_falls = |ledger: &Ledger| ledger.falls().filter(|_| accepts_bulk(ledger));
     tokio::join!(
         in_rounds(&worker, wanted, reminder),
         in_rounds(&worker, has_falls, fall)
