@@ -145,6 +145,7 @@ def test_a_migrated_subscription_is_licensed_before_its_first_invoice(vendor: Ve
     sale = vendor.complete(id)
     paid = sale.period_end()
     assert sale.end() == paid + GRACE
+    assert "after the first payment" in sale.post("billing/preview", {"seats": 2}).body["detail"]
     stripe.advance(paid - stripe.store.now + DAY)
     assert (sale.outcome(), sale.end()) == (("payment_failed", "granted"), paid + GRACE)
 

@@ -67,7 +67,7 @@ def test_buyer_can_cancel_resume_and_buy_again_with_the_same_license_key(vendor:
     assert sale.post("show-key").status == 409
     second.at_stripe("DELETE")
     vendor.settle()
-    assert sale.buyer.call("POST", "/billing/purchases", again).status == 400, "paid time keeps its seats"
+    assert sale.buyer.call("POST", "/billing/purchases", again).status == 409, "paid time is left"
     [payer] = stripe.store.all("customer")
     payer["deleted"] = True
     assert vendor.buy(sale.buyer).at_stripe("GET")["customer"] != payer["id"]

@@ -183,6 +183,7 @@ def test_buyer_who_paid_an_ended_subscription_subscribes_again_and_pays_no_time_
     stripe.advance(32 * DAY)
     paid_until, invoice = old.period_end(), old.at_stripe("GET")["latest_invoice"]
     old.at_stripe("DELETE")
+    vendor.settle()
     stripe.call("POST", f"/v1/invoices/{invoice}/pay", {"paid_out_of_band": True})
     vendor.usher.must("POST", "/billing/sync", {"full": True})
     vendor.settle()

@@ -72,6 +72,19 @@ def test_purchase_leaves_the_card_of_another_subscription_and_the_portal_replace
     assert yearly.change(seats=5)["applied"] and stripe.store.all("charge")[0]["payment_method"] == last_card(stripe)
 
 
+def test_subscriptions_with_own_cards_and_no_default_keep_them(vendor: Vendor, stripe: Stripe) -> None:
+    admin = vendor.admin()
+    monthly, first = vendor.buy(admin), last_card(stripe)
+    yearly, second = vendor.buy(admin, price=vendor.yearly), last_card(stripe)
+    vendor.settle()
+    with stripe.lock:
+        older = stripe.store.get("subscription", monthly.subscription)
+        older["default_payment_method"] = first
+        stripe.store.get("customer", older["customer"])["invoice_settings"]["default_payment_method"] = None
+    assert yearly.change(seats=5)["applied"]
+    assert (renew(monthly), yearly.at_stripe("GET")["default_payment_method"]) == (first, second)
+
+
 def test_purchase_after_an_ended_subscription_replaces_its_card(vendor: Vendor, stripe: Stripe) -> None:
     admin = vendor.admin()
     vendor.buy(admin).at_stripe("DELETE")

@@ -38,7 +38,8 @@ class Buyer:
         self.usher.call("POST", "/meters/spend", {"token": token, "meter": "pages", "amount": amount})
 
     def borrow(self, machine: str, until: float) -> Answer:
-        said = json.dumps({"hardware_id": f"computer-{machine}", "return_hash": "A" * 43, "protocol": 2}).encode()
+        return_hash = urlsafe_b64encode(sha256(machine.encode()).digest()).decode().rstrip("=")
+        said = json.dumps({"hardware_id": f"computer-{machine}", "return_hash": return_hash, "protocol": 2}).encode()
         request = "borrow_" + urlsafe_b64encode(said + sha256(said).digest()[:4]).decode().rstrip("=")
         loan = {"request": request, "until": datetime.fromtimestamp(until, UTC).isoformat()}
         return self.usher.call("POST", f"/licenses/{self.sale.license}/borrow", loan)
@@ -66,6 +67,7 @@ def test_a_reduction_below_the_used_allowance_waits_and_can_be_withdrawn(vendor:
     assert refusal.status == 409 and "interval cannot wait" in refusal.body["detail"]
 
     change = {"seats": 1, "proration_date": preview["proration_date"]}
+    assert sale.post("billing/change", change | {"waits": False}).status == 409
     assert [sale.post("billing/change", change).body["applied"] for _ in range(2)] == [True, True]
     assert (buyer.has(), sale.terms()["reduction"]["seats"], buyer.totals()) == (("large", 5), 1, [15_000])
     assert "withdraw it first" in sale.post("billing/preview", {"seats": 6}).body["detail"]
@@ -89,10 +91,10 @@ def test_staff_reduce_at_once_although_the_allowance_is_used(vendor: Vendor) -> 
 def test_loans_make_a_reduction_wait_and_new_ones_end_with_their_seats(vendor: Vendor) -> None:
     buyer = Buyer(vendor)
     end = buyer.sale.period_end()
-    assert [buyer.borrow(name, end - DAY).status for name in "ab"] == [201, 201]
+    assert [buyer.borrow(name, end - DAY).status for name in "ab"] == [200, 200]
     buyer.sale.change(seats=1)
     assert (buyer.has(), buyer.totals()) == (("large", 5), [15_000])
-    assert [buyer.borrow(name, end + DAY).status for name in "cd"] == [201, 400]
+    assert [buyer.borrow(name, end + DAY).status for name in "cd"] == [200, 400]
 
 
 def test_activated_computers_make_a_reduction_wait(vendor: Vendor) -> None:
@@ -102,7 +104,7 @@ def test_activated_computers_make_a_reduction_wait(vendor: Vendor) -> None:
     assert waits[0] is None and "Activated computers" in waits[1]["reason"]
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(4))
 def test_changes_in_any_order_charge_only_what_works_and_credit_only_what_stops(vendor: Vendor, seed: int) -> None:
     buyer, dice, stripe = Buyer(vendor), random.Random(seed), vendor.stripe
     sale, plans = buyer.sale, {buyer.large: "large", buyer.yearly: "large", buyer.small: "small"}

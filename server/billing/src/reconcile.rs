@@ -222,6 +222,7 @@ impl Run {
             amount_due: self.statement.as_ref().map_or(0, |statement| statement.payable),
             waived_until: before.waived_until.max(waived),
             concern: None,
+            credits_nothing: subscription.credits_nothing() && ledger.supports(Feature::Sales),
             paid: (item.filter(|_| ledger.supports(Feature::Sales)))
                 .and_then(|it| Paid::of(subscription, it, ledger.at())),
             collected: (self.statement.as_ref())
@@ -273,8 +274,17 @@ impl Run {
             None => (arrears.before_change, arrears.before_new_price),
             first => (first, first),
         };
-        let (plan, seats) = paid_for(ledger, before, &item.price.id, plan, bought);
-        let (plan, seats, next) = until_reduction(ledger, record.paid.as_ref(), plan, seats);
+        let ordered = paid_for(ledger, before, &item.price.id, plan, bought);
+        let waiting = record.paid.as_ref().and_then(|paid| {
+            let plan = plan_of(ledger, &paid.price).filter(|plan| can_move(ledger, *plan, ordered.0))?;
+            Some((paid_for(ledger, before, &paid.price, plan, paid.seats), paid.until))
+        });
+        let next = waiting.map(|(_, at)| sale::Reduction {
+            at,
+            plan: ordered.0,
+            seats: own_seats(ordered.1),
+        });
+        let (plan, seats) = waiting.map_or(ordered, |(paid, _)| paid);
         record.paid_until = wanted.paid_until;
         record.first_payment_at = term_end.filter(|end| wanted.paid_until <= Some(*end));
         record.has_paid = wanted.paid_until.is_some() && bills.iter().any(Bill::is_revenue);
@@ -361,26 +371,6 @@ impl Run {
             _ => Some(kept),
         }
     }
-}
-
-/// The plan and the seats that are `paid`, and the reduction to the ordered ones that waits.
-fn until_reduction(
-    ledger: &Ledger,
-    paid: Option<&Paid>,
-    plan: PlanId,
-    seats: u32,
-) -> (PlanId, u32, Option<sale::Reduction>) {
-    let paid = paid.and_then(|paid| Some((paid, plan_of(ledger, &paid.price)?)));
-    let Some((paid, paid_plan)) = paid.filter(|(_, paid_plan)| can_move(ledger, *paid_plan, plan)) else {
-        return (plan, seats, None);
-    };
-    let (at, seats) = (paid.until, own_seats(seats));
-    let paid_seats = if is_whole_plan(ledger, &paid.price) {
-        PLAN_SEATS
-    } else {
-        paid.seats
-    };
-    (paid_plan, paid_seats, Some(sale::Reduction { at, plan, seats }))
 }
 
 /// The ordered plan and seats, without the changes that were not paid for.

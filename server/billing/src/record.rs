@@ -122,6 +122,9 @@ pub struct Record {
     /// Whether Stripe is the seller. Stored since cluster version 6.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_managed: bool,
+    /// Whether a change would charge the present period again. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) credits_nothing: bool,
     /// While a reduction waits: what is paid. Stored since cluster version 6.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) paid: Option<Paid>,

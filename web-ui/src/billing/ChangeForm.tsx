@@ -43,7 +43,7 @@ export function ChangeForm({ license, subscription, onClose }: Props) {
   const preview = useQuery({ ...billing.preview(license.id, change), enabled: isChange && settled === values });
   const shown = isChange ? preview.data : undefined;
   const save = useSave({
-    send: (body: typeof change & { proration_date: number }, header) =>
+    send: (body: typeof change & { proration_date: number; waits: boolean }, header) =>
       api.POST('/api/v1/licenses/{id}/billing/change', { params: { path: { id: license.id }, header }, body }),
     onDone: ({ applied }) => applied && onClose(),
   });
@@ -57,7 +57,10 @@ export function ChangeForm({ license, subscription, onClose }: Props) {
       waits={!shown}
       error={save.error}
       note={save.data?.applied === false ? <NotPaid url={save.data.payment_url} /> : undefined}
-      onSubmit={() => shown && save.mutate({ ...change, proration_date: shown.proration_date }, { onError })}
+      onSubmit={() =>
+        shown &&
+        save.mutate({ ...change, proration_date: shown.proration_date, waits: Boolean(shown.waits) }, { onError })
+      }
       onClose={onClose}
     >
       {!isWhole && (

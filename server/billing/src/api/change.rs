@@ -60,7 +60,9 @@ impl Target {
         seats: Option<u32>,
     ) -> Result<Self, ApiError> {
         // Stripe would credit the time until then, which was never paid to it.
-        if let Some(due) = record.first_payment_at.filter(|_| !record.is_final()) {
+        // After a migration, it would credit nothing, and charge that time again.
+        let first_payment = (record.first_payment_at).or(record.period_end.filter(|_| record.credits_nothing));
+        if let Some(due) = first_payment.filter(|_| !record.is_final()) {
             return Err(conflict(&format!(
                 "Seats and plan can be changed after the first payment, which is due on {}.",
                 time_zone::day(due, &time_zone::of(ledger))
@@ -148,7 +150,7 @@ impl Target {
             let used = || used_allowance::exceeded(ledger, license, given_plan, own_seats);
             waiting::held_seats(ledger, license, given, is_cheaper).or_else(|| caller.customer().and_then(|_| used()))
         });
-        let waits = (reason.map(|reason| ChangeWaits::of(ledger, record, &price, reason))).transpose()?;
+        let waits = (reason.map(|reason| ChangeWaits::of(ledger, record, (&price, seats), reason))).transpose()?;
         // With another interval, an earlier date would also credit time that has passed.
         let costs_more = (record.price.as_ref())
             .is_some_and(|old| old.period() == price.period() && old.times(record.standing.seats) < price.times(seats));
@@ -339,6 +341,8 @@ pub(crate) struct SubscriptionChange {
     /// The `proration_date` from the preview.
     #[schema(maximum = 4_294_967_295_u64)]
     proration_date: u64,
+    /// Whether the preview had `waits`. If that is no longer so, the change is refused.
+    waits: Option<bool>,
 }
 
 /// The result of a change.
@@ -374,12 +378,24 @@ pub(crate) async fn change_subscription(
         seats,
         price,
         proration_date,
+        waits,
     } = request.value;
     let record = &api.billing().sync(&call.stripe, &call.record.id).await?;
     let target = api
         .cluster()
         .ledger(|ledger| Target::of(ledger, &call.caller, record, price.as_deref(), seats))?;
     target.check_date(record, proration_date, api.unix_ms() / 1_000)?;
+    if !target.is_applied(record) && waits.is_some_and(|waits| waits != target.waits.is_some()) {
+        return Err(conflict(
+            "The seats or the allowance in use have changed. Preview the change again.",
+        ));
+    }
+    // Its payment would replace the reduction.
+    if target.waits.is_some() && call.stripe.subscription(&record.id).await?.pending_update.is_some() {
+        return Err(conflict(
+            "An earlier change still waits for its payment. Pay it, or try again in a day.",
+        ));
+    }
     call.audit_request("change_subscription", &request.bytes).await?;
     let charged_from = target.charged_from(&call.stripe, record, proration_date).await?;
     let form = if let Some((waits, paid)) = target.waits.as_ref().zip(record.price.as_ref()) {

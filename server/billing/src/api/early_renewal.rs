@@ -14,7 +14,9 @@ use crate::record::Record;
 use crate::terms::seats_of;
 use crate::wanted::State;
 
-/// A license whose term is running: that of a batch, or paid time that outlasts an ended subscription. Other licenses that were not sold here may still be billed elsewhere.
+/// A license whose term is running: that of a batch, or time that was paid after a subscription had ended. Other
+/// licenses that were not sold here may still be billed elsewhere. After an ordinary cancellation a refund often follows,
+/// and no refund ends a term.
 pub(super) struct RunningTerm {
     offer: Offer,
     seats: u32,
@@ -32,7 +34,9 @@ impl RunningTerm {
         let license = ledger.license(id)?;
         let end = match Record::of_license(ledger, id) {
             Some(old) => {
-                (old.paid_until).filter(|_| old.standing.state == State::Ended && old.paid_until > old.ended_at)
+                let mut ended = old.history.iter().filter(|(_, it)| it.state == State::Ended);
+                let is_paid_late = ended.any(|(_, it)| it.usable_until < old.paid_until);
+                (old.paid_until).filter(|_| old.standing.state == State::Ended && is_paid_late)
             }
             None => (license.expires_at).filter(|_| ledger.first_use(id).is_some() && is_manual(ledger, id)),
         };

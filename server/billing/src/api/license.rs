@@ -156,6 +156,7 @@ pub(super) fn can_change(ledger: &Ledger, record: &Record) -> bool {
     let license = record.license.and_then(|id| ledger.license(id));
     matches!(record.standing.state, Active | InvoiceOpen | Trial)
         && record.first_payment_at.is_none()
+        && !record.credits_nothing
         && license.is_some_and(|license| license.status == LicenseStatus::Active)
 }
 

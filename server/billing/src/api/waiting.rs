@@ -34,11 +34,17 @@ pub(crate) struct ChangeWaits {
 
 impl ChangeWaits {
     /// Lets a change to `price` wait. One that cannot wait is refused with the date from which it is possible.
-    pub(super) fn of(ledger: &Ledger, record: &Record, price: &Price, reason: String) -> Result<Self, ApiError> {
+    pub(super) fn of(
+        ledger: &Ledger,
+        record: &Record,
+        (price, seats): (&Price, u32),
+        reason: String,
+    ) -> Result<Self, ApiError> {
         let until = record.period_end.unwrap_or_default();
         check_not_renewing(ledger, until)?;
         let keeps_interval = record.price.as_ref().is_some_and(|old| old.period() == price.period());
-        if keeps_interval && ledger.supports(Feature::Sales) {
+        // Stripe can begin and charge a new period when a subscription returns from a price of zero.
+        if keeps_interval && price.times(seats) > 0 && ledger.supports(Feature::Sales) {
             let until = Timestamp(until);
             return Ok(Self { until, reason });
         }

@@ -68,14 +68,14 @@ async fn charge(sandbox: &Sandbox, report: &mut Report, change: ItemChange<'_>) 
     Ok(invoice.total)
 }
 
-/// From 3 seats to 5.
+/// From 4 seats to 6.
 pub(super) async fn seats(sandbox: &mut Sandbox, report: &mut Report) -> Done {
     sandbox.advance(sandbox.now.after(days(10))).await?;
     let (end, expected) = (
         sandbox.look().await?.period_end(),
         sandbox.rest_of(2 * SEAT_AMOUNT).await?,
     );
-    let total = charge(sandbox, report, sandbox.item_change(5, sandbox.prorated_now())).await?;
+    let total = charge(sandbox, report, sandbox.item_change(6, sandbox.prorated_now())).await?;
     report.expect_amount("added seats are charged for the rest of the period", expected, total);
     report.expect(
         "it does not move the end",
@@ -85,14 +85,15 @@ pub(super) async fn seats(sandbox: &mut Sandbox, report: &mut Report) -> Done {
     Ok(())
 }
 
-/// From 5 seats to 6, charged from the period's start, as when an allowance is raised.
+/// From 3 seats to 4, charged from the period's start, as when an allowance is raised. It is the period's first change,
+/// because the billing modes credit an earlier one differently.
 pub(super) async fn backdated(sandbox: &mut Sandbox, report: &mut Report) -> Done {
     sandbox.advance(sandbox.now.after(days(2))).await?;
     let start = (sandbox.stripe)
-        .backdate_limit(&sandbox.subscription, &sandbox.item, (&sandbox.price, 6))
+        .backdate_limit(&sandbox.subscription, &sandbox.item, (&sandbox.price, 4))
         .await?;
     let from = Proration::From(start.map(|start| start.ms() / 1_000));
-    let total = charge(sandbox, report, sandbox.item_change(6, from)).await?;
+    let total = charge(sandbox, report, sandbox.item_change(4, from)).await?;
     report.expect_amount(
         "only the added seat is charged, for the whole period",
         SEAT_AMOUNT,

@@ -68,10 +68,23 @@ impl Stripe {
                 is_current => return Ok(is_current == Some(true)),
             }
         }
+        if payer.default_card().is_none() && self.has_other_card(&payer.id, own).await? {
+            return Ok(false);
+        }
         let form = Form::of("invoice_settings[default_payment_method]", own);
         self.post::<Created>(&format!("customers/{}", payer.id), form, key)
             .await?;
         Ok(true)
+    }
+
+    /// Whether a subscription has another own card. It would take a new default for one that the buyer has chosen.
+    async fn has_other_card(&self, payer: &str, own: &str) -> Result<bool, StripeError> {
+        let all: Vec<Subscription> = self.list("subscriptions", Form::of("customer", payer)).await?;
+        let mut cards = all
+            .iter()
+            .filter(|it| it.is_charged())
+            .flat_map(|it| &it.default_payment_method);
+        Ok(cards.any(|card| card != own))
     }
 
     /// Whether a subscription is paid with the customer's default. Replacing that would change its card too.

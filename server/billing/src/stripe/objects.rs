@@ -121,6 +121,8 @@ pub struct Subscription {
     pub managed_payments: Value,
     #[serde(default)]
     pub payment_settings: Value,
+    #[serde(default)]
+    pub billing_mode: Value,
     pub items: List<Item>,
 }
 
@@ -134,6 +136,11 @@ impl Subscription {
     /// extra fetch.
     pub fn digest(&self) -> DocumentId {
         id_of(&[&format!("{self:?}")])
+    }
+
+    /// In the flexible billing mode, Stripe credits only what it has invoiced. A migrated subscription has no invoice.
+    pub(crate) fn credits_nothing(&self) -> bool {
+        self.billing_mode["type"] == "flexible" && self.latest_invoice.is_none() && self.status != "trialing"
     }
 
     pub(crate) fn is_by_invoice(&self) -> bool {
