@@ -72,13 +72,13 @@ async fn a_license_that_ends_is_on_the_free_plan_until_staff_extend_it() {
 
     server.acquire(&key, "a-laptop").await.expect(200);
     let refusal = text(&server.acquire(&key, "a-desktop").await.body["detail"]);
-    let way_back = "now on Free. To get Pro again, go to https://vendor.example/renew";
+    let way_back = "now on Free. To get a paid plan, go to https://vendor.example/renew";
     assert!(refusal.ends_with(way_back), "{refusal}");
 
     let mails = items(&server, "/mails?kind=ended").await;
     assert_eq!(mails.len(), 1);
     assert_eq!(mails[0]["subject"], "Your license for Coditect is now on Free");
-    assert!(text(&mails[0]["text"]).contains("how to return to Pro"));
+    assert!(text(&mails[0]["text"]).contains("how to get a paid plan"));
     let deliveries = items(&server, "/webhook-deliveries").await;
     let event: Value = serde_json::from_str(&text(&deliveries[0]["payload"])).unwrap();
     assert_eq!(

@@ -80,6 +80,29 @@ def test_a_reduction_below_the_used_allowance_waits_and_can_be_withdrawn(vendor:
     assert (buyer.has(), buyer.totals()) == (("small", 5), [15_000, 5000])
 
 
+def test_a_subscription_that_ends_keeps_what_was_paid(vendor: Vendor) -> None:
+    buyer = Buyer(vendor)
+    buyer.spend(2 * PAGES)
+    buyer.sale.change(price=buyer.small)
+    buyer.sale.post("billing/cancel")
+    assert "reduction" not in buyer.sale.terms()
+    buyer.stripe.advance(12 * DAY)
+    assert (buyer.has(), buyer.sale.post("billing/withdraw").status) == (("large", 5), 200)
+
+
+def test_seats_that_a_bank_debit_has_not_paid_give_no_credit_and_end_when_it_fails(vendor: Vendor) -> None:
+    vendor.usher.must("PATCH", "/billing/settings", {"grace_days": 1})
+    purchase = vendor.start(price=vendor.yearly, seats=1)
+    subscription = vendor.stripe.complete_checkout(purchase, by_debit=True)
+    vendor.stripe.settle_debit(subscription, succeeds=True)
+    sale = vendor.complete(purchase)
+    assert sale.change(seats=10)["applied"]
+    assert "unpaid" in sale.post("billing/preview", {"seats": 2}).body["detail"]
+    vendor.stripe.store.all("invoice")[0]["created"] -= 2 * DAY
+    vendor.stripe.settle_debit(subscription, succeeds=False)
+    assert (sale.terms()["seats"]["limit"], sale.seen()["alert"]) == (1, True)
+
+
 def test_staff_reduce_at_once_although_the_allowance_is_used(vendor: Vendor) -> None:
     buyer = Buyer(vendor)
     buyer.spend(2 * PAGES)

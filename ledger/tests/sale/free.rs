@@ -115,6 +115,8 @@ fn a_running_application_gets_the_free_plan_with_its_heartbeat_even_before_a_tic
     assert!(seat.token_until > end && seat.grace_until == end.after(FALLS_BACK_WITHIN));
     life.0.at = end;
     life.0.ledger.apply(&Entry::at(end, Vec::new()));
+    let spender = ledger::meter::Spender::Session(seat.session);
+    assert!(life.0.ledger.check_spender(ID, spender, "month").is_ok());
     let sessions = vec![seat.session];
     let Outcome::Beats(beats) = life.0.apply(Command::Heartbeat { sessions }) else {
         panic!("refused")

@@ -274,17 +274,16 @@ impl Run {
             None => (arrears.before_change, arrears.before_new_price),
             first => (first, first),
         };
-        let ordered = paid_for(ledger, before, &item.price.id, plan, bought);
         let waiting = record.paid.as_ref().and_then(|paid| {
-            let plan = plan_of(ledger, &paid.price).filter(|plan| can_move(ledger, *plan, ordered.0))?;
+            let plan = plan_of(ledger, &paid.price).filter(|paid| can_move(ledger, *paid, plan))?;
             Some((paid_for(ledger, before, &paid.price, plan, paid.seats), paid.until))
         });
-        let next = waiting.map(|(_, at)| sale::Reduction {
-            at,
-            plan: ordered.0,
-            seats: own_seats(ordered.1),
+        // A subscription that ends keeps what was paid.
+        let next = waiting.filter(|_| self.subscription.renews(item)).map(|(_, at)| {
+            let seats = own_seats(paid_for(ledger, (None, None), &item.price.id, plan, bought).1);
+            sale::Reduction { at, plan, seats }
         });
-        let (plan, seats) = waiting.map_or(ordered, |(paid, _)| paid);
+        let (plan, seats) = waiting.map_or_else(|| paid_for(ledger, before, &item.price.id, plan, bought), |it| it.0);
         record.paid_until = wanted.paid_until;
         record.first_payment_at = term_end.filter(|end| wanted.paid_until <= Some(*end));
         record.has_paid = wanted.paid_until.is_some() && bills.iter().any(Bill::is_revenue);
@@ -295,6 +294,9 @@ impl Run {
             .map_or(ledger.at(), |(_, at)| at);
         record.lost = (lost > 0).then_some((lost, seen_at));
         record.on_credit = record.by_invoice && bills.iter().any(|bill| bill.payment < Payment::Paid);
+        let is_unpaid = |bill: &Bill| bill.payment < Payment::Paid && Some(bill.period_end) == record.period_end;
+        let has_applied = self.subscription.pending_update.is_none() && ledger.supports(Feature::Sales);
+        record.awaits_payment = has_applied && bills.iter().any(is_unpaid);
         record.change_withheld = arrears.before_change.is_some();
         record.in_arrears = arrears.overdue || record.change_withheld;
         record.on_refund = (wanted.state == State::Refunded || wanted.is_goodwill).then_some(on_refund);

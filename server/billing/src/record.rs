@@ -125,6 +125,9 @@ pub struct Record {
     /// Whether a change would charge the present period again. Stored since cluster version 6.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) credits_nothing: bool,
+    /// Whether a change has applied, and its payment has not arrived. Stored since cluster version 6.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) awaits_payment: bool,
     /// While a reduction waits: what is paid. Stored since cluster version 6.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) paid: Option<Paid>,
@@ -173,7 +176,7 @@ impl Record {
 
     /// Whether the subscription includes time or seats that are not paid yet.
     pub(crate) fn owes(&self) -> bool {
-        self.on_credit || self.in_arrears || self.paid_until < self.period_end
+        self.on_credit || self.in_arrears || self.awaits_payment || self.paid_until < self.period_end
     }
 
     /// Returns the reason why the subscription needs the vendor's attention, if there is one. `compared_at` is when the

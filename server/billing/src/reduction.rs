@@ -25,7 +25,7 @@ pub(crate) struct Paid {
 }
 
 impl Paid {
-    /// Returns `None` once the period has ended, or the vendor has changed the item at Stripe.
+    /// Returns `None` once the next period has begun, or the vendor has changed the item at Stripe.
     pub(crate) fn of(subscription: &Subscription, item: &Item, now: At) -> Option<Self> {
         let words: Vec<_> = subscription.metadata.get(PAID)?.split(' ').collect();
         let [end, price, seats, next_price, next_seats] = words[..] else {
@@ -33,11 +33,12 @@ impl Paid {
         };
         let until = Time(end.parse().ok()?).at();
         let is_unchanged = item.price.id == next_price && item.quantity == next_seats.parse().ok();
-        (is_unchanged && until == item.current_period_end.at() && now < until).then_some(Self {
-            price: price.to_owned(),
-            seats: seats.parse().ok()?,
-            until,
-        })
+        (is_unchanged && until == item.current_period_end.at() && (now < until || !subscription.renews(item)))
+            .then_some(Self {
+                price: price.to_owned(),
+                seats: seats.parse().ok()?,
+                until,
+            })
     }
 }
 

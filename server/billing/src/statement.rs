@@ -108,7 +108,9 @@ impl Books {
         };
         let valid = || self.invoices.iter().rev().filter(|invoice| invoice.status != "void");
         let mut bills = Vec::from_iter(self.time_before_invoices(subscription, item, &is_ours));
-        bills.extend(valid().filter_map(|invoice| self.bill(invoice, &is_ours)));
+        let counts = |(at, it): &(usize, &Invoice)| it.status != "void" || self.is_failed_change(*at, item, &is_ours);
+        let counted = self.invoices.iter().enumerate().rev().filter(counts);
+        bills.extend(counted.filter_map(|(_, invoice)| self.bill(invoice, &is_ours)));
         let lines = valid().flat_map(|invoice| &invoice.lines.data).chain(&self.pending);
         // A change that begins a new period charges that whole period, which is no proration.
         let changes = valid().filter(|invoice| reason(invoice) == "subscription_update");
@@ -136,6 +138,21 @@ impl Books {
             finalization_error: errors
                 .next()
                 .map(|error| shortened(error.message.as_deref().unwrap_or("no reason was given"))),
+        }
+    }
+
+    /// Whether the void invoice at this index is for a change that applied. Stripe voids it when its bank debit fails. A
+    /// change that waited for a card has never applied, so neither the item nor the next change begins from it.
+    fn is_failed_change(&self, at: usize, item: &Item, is_ours: &impl Fn(&Line) -> bool) -> bool {
+        let invoice = &self.invoices[at];
+        let was_tried = invoice.attempt_count > 0 && reason(invoice) == "subscription_update";
+        let Some(line) = charge(invoice, is_ours).filter(|_| was_tried) else {
+            return false;
+        };
+        let ordered = (line.price(), line.quantity);
+        match self.invoices[..at].iter().rfind(|it| it.status != "void") {
+            Some(next) => (next.lines.data.iter()).any(|it| it.amount < 0 && (it.price(), it.quantity) == ordered),
+            None => ordered == (Some(&*item.price.id), item.quantity),
         }
     }
 

@@ -60,6 +60,7 @@ impl Ledger {
     pub(crate) fn report(&mut self, report: &Report) -> Result<Outcome, Rejection> {
         report.validate()?;
         let mut hold = self.hold(report.hold).ok_or(not_found(Kind::Hold))?.clone();
+        self.settle_sale(hold.license);
         // A restored row can have a higher number than its client, which has started again after an earlier restore.
         let is_old = report.sequence <= hold.sequence && hold.epoch == self.meta.seq.epoch();
         if is_old && report.end != Some(HoldEnd::Abandon) {
@@ -293,7 +294,10 @@ impl Ledger {
         meter: &str,
     ) -> Result<(HolderKey, HolderKey), Rejection> {
         self.check_served_here(license)?;
-        check_usable(self.catalogue.known_terms(license), self.meta.at)?;
+        // A command settles the license first. A read cannot, and must not refuse one that is about to fall back.
+        if !self.catalogue.ends.is_due(license, self.meta.at) {
+            check_usable(self.catalogue.known_terms(license), self.meta.at)?;
+        }
         let (holder, computer) = match spender {
             Spender::Activation(no) => (no.holder(), no.holder()),
             Spender::Session(no) => {

@@ -117,7 +117,7 @@ fn way_back(
     let url = or_portal(ledger.product(free.product)?.renewal_url.as_deref());
     let way = url.map_or_else(|| "ask the vendor.".to_owned(), |url| format!("go to {url}"));
     Some(format!(
-        "{paid} has ended, so the license is now on {}. To get {paid} again, {way}",
+        "{paid} has ended, so the license is now on {}. To get a paid plan, {way}",
         free.name
     ))
 }

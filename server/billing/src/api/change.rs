@@ -147,7 +147,7 @@ impl Target {
         let is_cheaper = (record.price.as_ref())
             .is_some_and(|old| per_day(&price, seats, old) < per_day(old, record.standing.seats, &price));
         let reason = license.and_then(|license| {
-            let used = || used_allowance::exceeded(ledger, license, given_plan, own_seats);
+            let used = || used_allowance::exceeded(ledger, license, given, record.period_end?);
             waiting::held_seats(ledger, license, given, is_cheaper).or_else(|| caller.customer().and_then(|_| used()))
         });
         let waits = (reason.map(|reason| ChangeWaits::of(ledger, record, (&price, seats), reason))).transpose()?;

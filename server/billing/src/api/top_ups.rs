@@ -106,7 +106,8 @@ pub(super) async fn replace(
 /// Returns the top-ups that can be bought for a license now.
 pub(super) fn for_sale(ledger: &Ledger, id: LicenseId) -> Vec<TopUpPrice> {
     let is_trial = || {
-        Sale::of(ledger, id).is_some_and(|sale| sale.value.source() == LicenseSource::Trial)
+        let is_trial = |source| source == LicenseSource::Trial && ledger.fallen_back(id).is_none();
+        Sale::of(ledger, id).is_some_and(|sale| is_trial(sale.value.source()))
             || Record::of_license(ledger, id).is_some_and(|record| record.standing.state == State::Trial)
     };
     let working = ledger.license(id).filter(|license| {

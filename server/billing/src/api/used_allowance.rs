@@ -10,8 +10,12 @@ use ledger::meter::{AMOUNT_MAX, Meter};
 use ledger::time::At;
 use serde::Serialize;
 use usher_api::counting::units;
+use usher_api::time_zone;
 use usher_licenses::catalogue::plan_meters::MeterPeriod;
+use usher_notices::mail::date_text;
 use utoipa::ToSchema;
+
+use crate::days;
 
 /// The allowance of a meter after a change; `None` is unlimited. `seats` is `None` for the plan's seats.
 fn allowance_after(ledger: &Ledger, license: LicenseId, name: &str, plan: PlanId, seats: Option<u32>) -> Option<u64> {
@@ -94,15 +98,30 @@ pub(super) fn raised_from(ledger: &Ledger, license: LicenseId, plan: PlanId, sea
     raised.min()
 }
 
-/// If a change lowers an allowance below what its period has used: a sentence that says so.
-pub(super) fn exceeded(ledger: &Ledger, license: LicenseId, plan: PlanId, seats: Option<u32>) -> Option<String> {
-    ledger.meters_of(license).find_map(|(name, present)| {
+/// If a change lowers an allowance below what its period has used: sentences that say so. `paid_until` is the end of
+/// the subscription's period.
+pub(super) fn exceeded(
+    ledger: &Ledger,
+    license: LicenseId,
+    (plan, seats): (PlanId, Option<u32>),
+    paid_until: At,
+) -> Option<String> {
+    let exceeded = ledger.meters_of(license).filter_map(|(name, present)| {
         let after = allowance_after(ledger, license, name, plan, seats)?;
         let taken = ledger.taken_of_period(license, name);
+        let reset = ledger.balance(license, name)?.until.unwrap_or(At::MAX);
         let is_lower = present.allowance.is_none_or(|before| after < before);
-        (is_lower && after < taken).then(|| {
-            let (after, taken) = (units(after, name), units(taken, name));
-            format!("This change leaves an allowance of {after}, and {taken} are already used or held in this period.")
-        })
-    })
+        (is_lower && after < taken).then_some((reset, name, taken, after))
+    });
+    let (reset, name, taken, after) = exceeded.max()?;
+    let sooner = if reset.after(days(1)) < paid_until {
+        let date = date_text(reset, &time_zone::of(ledger));
+        format!(" If you make the change right after the allowance is renewed on {date}, it applies at once.")
+    } else {
+        String::new()
+    };
+    let (after, taken) = (units(after, name), units(taken, name));
+    Some(format!(
+        "This change leaves an allowance of {after}, and {taken} are already used or held in this period.{sooner}"
+    ))
 }

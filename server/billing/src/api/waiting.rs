@@ -125,7 +125,12 @@ pub(crate) async fn withdraw_subscription_change(
 ) -> Result<Resource<LicenseBilling>, ApiError> {
     call.audit_request("withdraw_subscription_change", b"").await?;
     let record = call.api.billing().sync(&call.stripe, &call.record.id).await?;
-    if let Some((paid, price)) = record.paid.as_ref().zip(record.price.as_ref()) {
+    if let Some((paid, price)) = record
+        .paid
+        .as_ref()
+        .zip(record.price.as_ref())
+        .filter(|_| !record.is_final())
+    {
         call.api
             .cluster()
             .ledger(|ledger| check_not_renewing(ledger, paid.until))?;

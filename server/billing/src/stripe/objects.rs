@@ -151,6 +151,11 @@ impl Subscription {
         named(&self.metadata, key)
     }
 
+    /// Whether the item gets another period.
+    pub(crate) fn renews(&self, item: &Item) -> bool {
+        !is_final(&self.status) && self.cancels_at(item).is_none_or(|at| at > item.current_period_end.at())
+    }
+
     /// Returns when the subscription will be canceled. Stripe sets `cancel_at` or `cancel_at_period_end`, depending on
     /// the billing mode.
     pub(crate) fn cancels_at(&self, item: &Item) -> Option<At> {

@@ -187,7 +187,7 @@ impl Kind {
         Some(match self {
             Self::TrialEnding => (
                 usual,
-                "Your trial of {product} ends on {date}.\n\nIf you pay for {plan}, you keep it after that day.",
+                "Your trial of {product} ends on {date}.\n\nIf you have subscribed, your plan continues after that day.",
             ),
             Self::PaymentFailed => (
                 usual,

@@ -6,7 +6,7 @@ use ledger::catalogue::Branding;
 use ledger::catalogue::{License, LicenseStatus};
 use ledger::time::At;
 use usher_api::counting::{Count, LicenseKind, UNLIMITED};
-use usher_api::free_plan::{as_sold, fallen_from, free_plan_of};
+use usher_api::free_plan::{as_sold, free_plan_of};
 use usher_api::time_zone;
 use usher_licenses::catalogue::activation::{Activation, KEY};
 
@@ -20,9 +20,9 @@ const LAYOUT: &str = include_str!("layout.html");
 const KEY_STYLE: &str = "padding:12px;background:#f4f5f7;font:15px Menlo,Consolas,monospace";
 const DEFAULT_COLOUR: &str = "#1c2024";
 const THEN_FREE: &str =
-    "When {plan} ends, your license continues on {free_plan}, with the same key. You can return to {plan} at any time.";
+    "When {plan} ends, your license continues on {free_plan}, with the same key. You can get a paid plan at any time.";
 const NOW_FREE: &str =
-    "Your license is now on {free_plan}, with the same key. The customer portal shows how to return to {plan}.";
+    "Your license is now on {free_plan}, with the same key. The customer portal shows how to get a paid plan.";
 
 /// Everything that the text of a mail is made of.
 pub(crate) struct Letter {
@@ -121,8 +121,22 @@ impl Letter {
         };
         if let Some(license) = message.license.and_then(|id| ledger.license(id)) {
             letter.add_free_plan(ledger, license);
+            letter.add_reduction(ledger, license);
         }
         letter
+    }
+
+    /// Makes the reminder of a renewal name the change that waits for it.
+    fn add_reduction(&mut self, ledger: &Ledger, license: &License) {
+        if let Some((_, plan, seats)) = ledger
+            .after_reduction(license.id)
+            .filter(|_| self.kind == Kind::Renewal)
+        {
+            let body = self.template.body.as_deref().unwrap_or(self.kind.definition().body);
+            self.template.body = Some(format!("{body}\n\nFrom that day, your change applies: {{change}}."));
+            let seats = usher_api::http::plural::count(seats, "seat");
+            self.values.push(("change", format!("{} with {seats}", plan.name)));
+        }
     }
 
     /// Makes a mail about an end say which free plan follows. A vendor's own text stays, and gets the same last paragraph.
@@ -276,8 +290,8 @@ fn values(ledger: &Ledger, message: &Message) -> Vec<(&'static str, String)> {
         let outcome = match message.customer {
             // If the license has moved to another customer, the payer must not learn its details.
             Some(payer) if payer != license.customer => "The license belongs to another customer now.".to_owned(),
-            _ if !has_ended && let Some(paid) = fallen_from(ledger, license) => {
-                let plans = [("plan", paid.name.to_string()), ("free_plan", plan.name.to_string())];
+            _ if !has_ended && ledger.fallen_back(license.id).is_some() => {
+                let plans = [("free_plan", plan.name.to_string())];
                 format!(
                     "{} {which}",
                     fill(NOW_FREE, |name| find(&plans, name).unwrap_or_default())
