@@ -15,6 +15,7 @@ from .vendor import Sale, Vendor, acquire, seconds
 
 DAY = 86_400
 PAGES = 500
+UNDO = {"items.0.quantity": 1, "proration_behavior": "none"}
 
 
 class Buyer:
@@ -101,6 +102,9 @@ def test_seats_that_a_bank_debit_has_not_paid_give_no_credit_and_end_when_it_fai
     vendor.stripe.store.all("invoice")[0]["created"] -= 2 * DAY
     vendor.stripe.settle_debit(subscription, succeeds=False)
     assert (sale.terms()["seats"]["limit"], sale.seen()["alert"]) == (1, True)
+    assert "undo that change" in sale.post("billing/preview", {"seats": 11}).body["detail"]
+    sale.at_stripe("POST", "", {"items.0.id": sale.at_stripe("GET")["items"]["data"][0]["id"]} | UNDO)
+    assert (sale.seen()["alert"], sale.post("billing/preview", {"seats": 2}).status) == (False, 200)
 
 
 def test_staff_reduce_at_once_although_the_allowance_is_used(vendor: Vendor) -> None:

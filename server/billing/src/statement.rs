@@ -23,6 +23,8 @@ pub struct Books {
     pub contested: BTreeMap<String, Payments>,
     /// The items that wait for an invoice. They are fetched only if the subscription ends early.
     pub pending: Vec<Line>,
+    /// Whether a bank debit of the payer has failed. That is read only if an invoice was voided after an attempt.
+    pub has_failed_debit: bool,
 }
 
 /// The sums of some payments, in the currency's smallest unit.
@@ -108,9 +110,8 @@ impl Books {
         };
         let valid = || self.invoices.iter().rev().filter(|invoice| invoice.status != "void");
         let mut bills = Vec::from_iter(self.time_before_invoices(subscription, item, &is_ours));
-        let counts = |(at, it): &(usize, &Invoice)| it.status != "void" || self.is_failed_change(*at, item, &is_ours);
-        let counted = self.invoices.iter().enumerate().rev().filter(counts);
-        bills.extend(counted.filter_map(|(_, invoice)| self.bill(invoice, &is_ours)));
+        let counted = self.counted(item, &is_ours).into_iter().rev();
+        bills.extend(counted.filter_map(|invoice| self.bill(invoice, &is_ours)));
         let lines = valid().flat_map(|invoice| &invoice.lines.data).chain(&self.pending);
         // A change that begins a new period charges that whole period, which is no proration.
         let changes = valid().filter(|invoice| reason(invoice) == "subscription_update");
@@ -141,19 +142,27 @@ impl Books {
         }
     }
 
-    /// Whether the void invoice at this index is for a change that applied. Stripe voids it when its bank debit fails. A
-    /// change that waited for a card has never applied, so neither the item nor the next change begins from it.
-    fn is_failed_change(&self, at: usize, item: &Item, is_ours: &impl Fn(&Line) -> bool) -> bool {
-        let invoice = &self.invoices[at];
-        let was_tried = invoice.attempt_count > 0 && reason(invoice) == "subscription_update";
-        let Some(line) = charge(invoice, is_ours).filter(|_| was_tried) else {
-            return false;
-        };
-        let ordered = (line.price(), line.quantity);
-        match self.invoices[..at].iter().rfind(|it| it.status != "void") {
-            Some(next) => (next.lines.data.iter()).any(|it| it.amount < 0 && (it.price(), it.quantity) == ordered),
-            None => ordered == (Some(&*item.price.id), item.quantity),
+    /// The invoices that count, newest first. Those include the void invoice of a change that has applied, and whose bank
+    /// debit has failed: the next change, or else the item, begins from what it ordered.
+    fn counted(&self, item: &Item, is_ours: &impl Fn(&Line) -> bool) -> Vec<&Invoice> {
+        let mut counted: Vec<&Invoice> = Vec::new();
+        for invoice in &self.invoices {
+            let has_applied = |line: &Line| {
+                let ordered = (line.price(), line.quantity);
+                match counted.last() {
+                    Some(next) => {
+                        (next.lines.data.iter()).any(|it| it.amount < 0 && (it.price(), it.quantity) == ordered)
+                    }
+                    None => ordered == (Some(&*item.price.id), item.quantity),
+                }
+            };
+            let has_failed =
+                self.has_failed_debit && invoice.attempt_count > 0 && reason(invoice) == "subscription_update";
+            if invoice.status != "void" || (has_failed && charge(invoice, is_ours).is_some_and(has_applied)) {
+                counted.push(invoice);
+            }
         }
+        counted
     }
 
     fn bill(&self, invoice: &Invoice, is_ours: &impl Fn(&Line) -> bool) -> Option<Bill> {

@@ -80,6 +80,15 @@ impl Target {
             .filter(|_| can_change(ledger, record));
         let detail = "Only a running subscription can be changed. Pay its open invoices, or ask the vendor.";
         let present = present.ok_or_else(|| conflict(detail))?;
+        if record.awaits_payment
+            && record.amount_due == 0
+            && !record.by_invoice
+            && record.paid_until >= record.period_end
+        {
+            return Err(conflict(
+                "The payment for an earlier change has failed, and cannot be repeated. Ask the vendor to undo that change.",
+            ));
+        }
         // Stripe would calculate the price of this change from seats that the license never got.
         if record.change_withheld {
             return Err(conflict(

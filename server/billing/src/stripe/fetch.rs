@@ -242,8 +242,10 @@ impl Stripe {
         let last_end = ends.map(|line| line.period.end.at()).max();
         let end = subscription.ended_at.or(subscription.cancel_at);
         let ends_early = end.is_some_and(|end| Some(end.at()) < last_end);
+        let has_void = invoices.iter().any(|it| it.status == "void" && it.attempt_count > 0);
         Ok(Books {
             contested,
+            has_failed_debit: has_void && self.has_failed_debit(&subscription.customer).await?,
             pending: if ends_early {
                 self.pending(subscription).await?
             } else {
@@ -251,6 +253,12 @@ impl Stripe {
             },
             invoices,
         })
+    }
+
+    async fn has_failed_debit(&self, customer: &str) -> Result<bool, StripeError> {
+        let charges: Vec<Value> = self.list("charges", Form::of("customer", customer)).await?;
+        let mut failed = charges.iter().filter(|it| it["status"] == "failed");
+        Ok(failed.any(|it| it["payment_method_details"]["type"].as_str().is_some_and(is_debit)))
     }
 
     /// The items that wait for an invoice, such as the credit for a pause.
@@ -270,7 +278,6 @@ impl Stripe {
 
     /// `false` with Managed Payments, and for a subscription that is paid by bank debit, whose result takes days.
     pub(crate) async fn can_delay_change(&self, subscription: &str) -> Result<bool, StripeError> {
-        let is_debit = |kind: &str| kind.ends_with("_debit") || kind.ends_with("_bank_account");
         let subscription: Subscription = self.get("subscriptions", subscription).await?;
         if subscription.is_managed() {
             return Ok(false);
@@ -366,4 +373,8 @@ impl Stripe {
         }
         Ok(outcome)
     }
+}
+
+fn is_debit(kind: &str) -> bool {
+    kind.ends_with("_debit") || kind.ends_with("_bank_account")
 }

@@ -50,13 +50,15 @@ async fn in_rounds<R: Copy + PartialEq>(
     wanted: impl Fn(&Ledger) -> Option<R> + Copy,
     due: impl Fn(&Ledger, &License) -> Option<Mail> + Copy,
 ) {
-    let (mut done, mut after) = (None, None);
+    let (mut done, mut begun, mut after) = (None, None, None);
     loop {
         if worker.leads_after(PAUSE).await
             && let Some(round) = worker.cluster.ledger(wanted).filter(|round| done != Some(*round))
         {
+            // A round that begins meanwhile must also read the licenses that this one has passed.
+            begun.get_or_insert(round);
             match remind(worker, due, after).await {
-                Ok(None) => (done, after) = (Some(round), None),
+                Ok(None) => (done, after) = (begun.take(), None),
                 Ok(last) => after = last,
                 Err(error) => tracing::warn!(%error, "could not queue reminders"),
             }
