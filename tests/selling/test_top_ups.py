@@ -152,7 +152,7 @@ def test_mails_offer_top_ups_and_confirm_them_and_added_seats(vendor: Vendor, re
     shop.buy(**shop.more(sale.license, quantity=2))
     mail("added a top-up of 4,000 pages")
     assert sale.change(seats=4)["applied"]
-    assert "Includes: 4 seats" in mail("You have bought more seats")
+    assert "Includes: 4 seats" in mail("your payment for more seats")
     sale.change(seats=3)
     shop.sync()
     assert [shop.mails().count(kind) for kind in ("top_up_added", "seats_added")] == [1, 1]

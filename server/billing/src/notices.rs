@@ -224,12 +224,13 @@ pub(crate) fn of_top_up(ledger: &Ledger, transaction: &mut Transaction, payment:
     }
 }
 
-/// Whether a change of a running subscription gives its license more seats.
+/// Whether a paid change of a running subscription gives its license more seats.
 fn adds_seats(ledger: &Ledger, before: &Record, now: &Record) -> bool {
     let license = before.license.and_then(|id| ledger.license(id));
     let is_more = |license| now.standing.seats > before.standing.seats.max(seats_of(ledger, license));
-    matches!(now.standing.state, State::Active | State::InvoiceOpen)
-        && !now.change_withheld
+    now.standing.state == State::Active
+        && !now.owes()
+        && now.collected != before.collected
         && license.is_some_and(is_more)
 }
 

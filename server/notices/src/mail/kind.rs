@@ -191,8 +191,7 @@ impl Kind {
             ),
             Self::PaymentFailed => (
                 usual,
-                "{cause}\n\nYou have {plan} until {date}. To keep it, pay the open invoice. You can use another payment \
-                 method for that.",
+                "{cause}\n\nYou have {plan} until {date}. To keep it, update your payment method or pay the open invoice.",
             ),
             Self::Cancelled => (
                 usual,
@@ -235,8 +234,8 @@ impl Kind {
             Self::PaymentFailed => Definition {
                 name: "payment_failed",
                 subject: "Your payment for {product} {status}",
-                body: "{cause}\n\nYour license works until {date}. To keep using it, pay the open invoice. You can use \
-                       another payment method for that.",
+                body: "{cause}\n\nYour license works until {date}. To keep using it, update your payment method or \
+                       pay the open invoice.",
                 action: "Review your payment",
             },
             Self::Cancelled => Definition {
@@ -331,7 +330,7 @@ impl Kind {
             Self::SeatsAdded => Definition {
                 name: "seats_added",
                 subject: "Your license for {product} has more {counted}",
-                body: "You have bought more {counted}.\n\nPlan: {plan}\nIncludes: {includes}\n\nYour license key stays \
+                body: "We received your payment for more {counted}.\n\nPlan: {plan}\nIncludes: {includes}\n\nYour license key stays \
                        the same.",
                 action: "Open your license",
             },
