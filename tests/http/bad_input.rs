@@ -101,6 +101,7 @@ impl Fixture {
             "check_every_seconds": 10, "free_after_seconds": 600, "moves": 1, "moves_period_seconds": 60,
             "allow_chosen_fingerprints": true, "list_machines": true, "trial_seconds": 60,
             "units": {"cores": {"amount": 8}}, "counted_features": {}, "default_use": {"cores": 1}, "updates_days": 1,
+            "falls_back_to": "free",
             "meters": {"pages": {"allowance": 1}},
         });
         let with_terms = |own: Value| {
@@ -351,12 +352,13 @@ fn valid_for_notices(schema: &str) -> Option<Value> {
         "PasswordReset" => json!({"secret": "inv_0", "password": PASSWORD}),
         "NewKeyMails" => json!({"license_keys": ["an imported key"], "check": true}),
         "LinkLogin" => {
-            json!({"secret": "inv_0", "totp": "123456", "leave_team": true, "account": "cus_00000000000000000000000000"})
+            json!({"secret": "inv_0", "totp": "123456", "leave_team": true, "name": "New", "account": "cus_00000000000000000000000000"})
         }
         "SignInLinkChange" => json!({"all_customers": true}),
         "NewSignUp" | "NewPasswordReset" | "NewSignInLink" => json!({"email": email, "return_to": "/buy"}),
         "NewEmailConfirmation" => json!({"return_to": "/buy"}),
         "MailedLink" => json!({"secret": "inv_0"}),
+        "RedemptionLink" => json!({"secret": "inv_0", "check": true}),
         "NewAccount" => json!({"secret": "inv_0", "name": "New", "company": "New", "password": PASSWORD}),
         "NewWebhook" => json!({"url": url, "events": ["ping"]}),
         "WebhookChange" => json!({"url": url, "events": ["ping"], "enabled": true}),
@@ -405,7 +407,7 @@ fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
             "volume": [{"from_seats": 2, "unit_amount": 1}], "top_up": {"meter": "pages", "amount": 1},
         }),
         "BillingSync" => json!({"full": true}),
-        "SubscriptionChange" => json!({"price": "price_1", "seats": 1, "proration_date": 1}),
+        "SubscriptionChange" => json!({"price": "price_1", "seats": 1, "proration_date": 1, "waits": false}),
         "ChangePreviewRequest" => json!({"price": "price_1", "seats": 1}),
         "NewOffer" => json!({
             "kind": "trial", "prices": [], "trial_days": 1, "days_until_due": 1, "seats_min": 1, "seats_max": 1,

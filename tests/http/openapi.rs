@@ -202,10 +202,10 @@ fn a_body_is_optional_if_all_its_fields_are() {
         let schema = document
             .pointer(body.as_str().unwrap().trim_start_matches('#'))
             .unwrap();
-        // Two exceptions need a body: a PATCH without fields must be a mistake, and personal data calls need one of two
-        // fields.
-        let optional =
-            schema["required"].is_null() && !place.starts_with("PATCH ") && !place.contains("/personal-data/");
+        // These need a body: a PATCH without fields must be a mistake, and a forgotten body must not erase anything or lift
+        // the retention.
+        let is_deliberate = place.contains("/personal-data/") || place.ends_with("/retention");
+        let optional = schema["required"].is_null() && !place.starts_with("PATCH ") && !is_deliberate;
         assert_eq!(operation["requestBody"]["required"] == true, !optional, "{place}");
     }
 }

@@ -273,7 +273,6 @@ const MAY_BE_LEFT_OUT: &[&str] = &[
     "POST /api/v1/me/user-tokens",
     "POST /api/v1/webhooks/{id}/rotate-secret",
     "PUT /api/v1/branding",
-    "PUT /api/v1/retention",
 ];
 
 fn header(name: &str, description: &str) -> ParameterBuilder {

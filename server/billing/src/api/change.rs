@@ -351,6 +351,8 @@ pub(crate) struct SubscriptionChange {
     #[schema(maximum = 4_294_967_295_u64)]
     proration_date: u64,
     /// Whether the preview had `waits`. If that is no longer so, the change is refused.
+    #[serde(default, deserialize_with = "usher_api::http::resource::given")]
+    #[schema(nullable = false)]
     waits: Option<bool>,
 }
 

@@ -7,7 +7,7 @@ use ledger::history::{RETENTION_DAYS_MAX, SESSION_DAYS_MIN, SetRetention, USAGE_
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
-use usher_api::http::extract::{MaybeJson, NoQuery};
+use usher_api::http::extract::{Json, NoQuery};
 use usher_api::http::problem::ApiError;
 use usher_api::http::resource::{Resource, SeenVersion};
 use usher_api::http::time::{Timestamp, since};
@@ -104,7 +104,7 @@ pub(crate) async fn set_retention(
     State(api): State<ReportsApi>,
     caller: Caller,
     seen: SeenVersion,
-    request: MaybeJson<NewRetention>,
+    request: Json<NewRetention>,
 ) -> Result<Resource<Retention>, ApiError> {
     let NewRetention {
         if_version,
