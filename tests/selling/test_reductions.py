@@ -3,6 +3,7 @@
 import json
 import random
 from base64 import urlsafe_b64encode
+from collections.abc import Callable
 from datetime import UTC, datetime
 from hashlib import sha256
 
@@ -150,7 +151,7 @@ def test_changes_in_any_order_charge_only_what_works_and_credit_only_what_stops(
         [meter] = vendor.usher.must("GET", f"/licenses/{sale.license}/meters")["items"]
         assert meter["used"] <= meter["allowance"] and sale.terms()["seats"].get("loans", 0) <= seats
 
-    actions = [
+    actions: list[Callable[[], object]] = [
         *[lambda: change(seats=dice.randint(1, 7))] * 4,
         *[lambda: change(price=dice.choice(list(plans)))] * 2,
         *[lambda: buyer.spend(dice.randint(1, 3) * PAGES)] * 2,
