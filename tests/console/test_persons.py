@@ -45,14 +45,14 @@ def test_the_first_owner_sets_up_the_server_and_signs_in_again(server, tab):
     tab.fill("E-mail", "Ada@Example.com")
     tab.fill("Password", "another sentence")
     tab.press("Sign in")
-    error_code(tab, "SIGN_IN_REFUSED").wait_for()
+    tab.sees("Sign-in failed")
     tab.check_accessibility()
     tab.fill("Password", PASSWORD)
     tab.press("Sign in")
     tab.heading("Overview").wait_for()
 
     tab.page.goto(server.setup_link)
-    error_code(tab, "INVITATION_INVALID").wait_for()
+    tab.sees("This link has expired or was already used")
 
 
 def test_an_invited_auditor_can_only_read(server, tab):
@@ -84,7 +84,7 @@ def test_a_corrected_address_and_a_reset_each_show_a_new_link(server, tab, open_
 
     stranger = open_tab()
     stranger.page.goto(mistyped["link"])
-    error_code(stranger, "INVITATION_INVALID").wait_for()
+    stranger.sees("This link has expired or was already used")
 
     joan = open_tab()
     joan.page.goto(corrected)
