@@ -7,10 +7,6 @@ from usher_kit import PASSWORD
 SIGN_IN_PAGE = re.compile("^Sign in to")
 
 
-def error_code(tab, code):
-    return tab.page.get_by_role("alert").get_by_text(code, exact=True)
-
-
 def choose_action(tab, person, action):
     tab.button(f"More about {person}").click()
     tab.page.get_by_role("menuitem", name=action).click()

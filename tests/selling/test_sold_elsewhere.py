@@ -236,11 +236,8 @@ def test_redeemed_term_is_renewed_early_and_first_paid_at_its_end(vendor: Vendor
     else:
         sold.at_stripe("DELETE")
         vendor.settle()
+        assert f"after its end on {day(end)}" in ann.call("POST", "/billing/purchases", order).body["detail"]
     assert sold.end() == end
-    if kind == "invoice":
-        again = vendor.complete(ann.must("POST", "/billing/purchases", order)["id"], ann)
-        assert (again.license, again.period_end()) == (key["license_id"], end)
-        assert ann.must("GET", f"{path}/billing/invoices")["items"] == []
 
 
 def test_early_renewal_shows_the_reset_at_the_end_of_the_term(vendor: Vendor, relay: Relay) -> None:
