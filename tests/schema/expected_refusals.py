@@ -45,6 +45,9 @@ EXPECTED = [
     # A schema cannot say which ids exist.
     Expected("unknown id", "create_plan", "product", "^no product has this id"),
     Expected("unknown id", "create_license", "plan", NO_PLAN),
+    Expected("unknown id", "*_plan", "falls_back_to", NO_PLAN),
+    Expected("no free plan", "*_plan", "falls_back_to", "follow|same product|kind of seat|chain|no such plan"),
+    Expected("no free plan", "change_plan", "seat", "falls back to this one"),
     Expected("unknown id", "change_license", "plan", NO_PLAN),
     Expected("unknown id", "*_license", "customer", "^no customer has this id"),
     Expected("unknown id", "create_person", "customer", "^no customer has this id"),
