@@ -133,7 +133,14 @@ def test_a_license_that_ends_continues_on_free(server: Nodes, model: StandIn, pr
         eventually(lambda: server.seats_in_use(license_["id"]) == 1)
         end = datetime.now(UTC).isoformat(timespec="milliseconds")
         server.cluster.must("POST", f"/licenses/{license_['id']}/extend", {"expires_at": end})
-        app.see(r"now on Free, with the same key")
+
+        def has_told() -> bool:
+            """The news appears above the next prompt."""
+            app.type("")
+            time.sleep(0.5)
+            return "now on Free, with the same key" in app.text
+
+        eventually(has_told)
 
 
 def test_the_warning_before_the_end_names_the_products_page(server: Nodes, model: StandIn, project: Path) -> None:
