@@ -1,9 +1,9 @@
-//! Previews a change of a license by applying its command to a copy.
+//! Previews a change of a license or a plan by applying its command to a copy.
 
 use crate::actor::Actor;
 use crate::catalogue::UpdateLicense;
 use crate::command::Command;
-use crate::id::LicenseId;
+use crate::id::{LicenseId, PlanId};
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Rejection};
 use crate::reject::not_found;
@@ -22,7 +22,14 @@ impl Ledger {
             self.check_same_product(before.plan, plan)?;
         }
         self.check_grant(command)?;
-        let mut copy = self.copy_of(id);
+        let mut copy = self.copy_of(before.plan, &[id])?;
+        if let Command::MoveLicense { customer, .. } = *command
+            && let Some(row) = self.customer(customer)
+        {
+            copy.catalogue.put_customer(row.clone());
+            let owner = (customer, self.catalogue.known_terms(id).product.id);
+            (copy.sales.free).extend(self.sales.free_of(owner).map(|(end, it)| (owner, end, it)));
+        }
         copy.run(actor, command)?;
         let after = copy.catalogue.known_terms(id).license;
         self.check_plan_change(before, after.plan)?;
@@ -35,16 +42,43 @@ impl Ledger {
         Ok(copy)
     }
 
-    fn copy_of(&self, id: LicenseId) -> Box<Self> {
-        let (mut copy, terms) = (Box::new(Self::new()), self.catalogue.known_terms(id));
+    /// Like [`Self::after_change`], for a command that changes a plan. The copy has only these licenses of its product.
+    pub fn after_plan_change(
+        &self,
+        actor: Actor,
+        plan: PlanId,
+        command: &Command,
+        licenses: &[LicenseId],
+    ) -> Result<Box<Self>, Rejection> {
+        self.check_grant(command)?;
+        let mut copy = self.copy_of(plan, licenses)?;
+        copy.run(actor, command)?;
+        for license in licenses {
+            copy.settle_sale(*license);
+        }
+        Ok(copy)
+    }
+
+    /// A ledger with the plans of a plan's product, and some of their licenses.
+    fn copy_of(&self, plan: PlanId, licenses: &[LicenseId]) -> Result<Box<Self>, Rejection> {
+        let product = self.plan(plan).and_then(|plan| self.product(plan.product));
+        let (mut copy, product) = (Box::new(Self::new()), product.ok_or(not_found(Kind::Plan))?);
         copy.meta = self.meta.clone();
         self.epochs.iter().for_each(|it| copy.epochs.put(it.clone()));
         self.site.iter().for_each(|it| copy.site.put(it.clone()));
-        copy.catalogue.put_product(terms.product.clone());
-        for plan in self.catalogue.plans_of(terms.product.id) {
+        copy.catalogue.put_product(product.clone());
+        for plan in self.catalogue.plans_of(product.id) {
             copy.catalogue.put_plan(plan.clone());
             copy.put_plan_settings(plan.id, self.plan_settings(plan.id).clone());
         }
+        for license in licenses {
+            self.copy_license(*license, &mut copy);
+        }
+        Ok(copy)
+    }
+
+    fn copy_license(&self, id: LicenseId, copy: &mut Self) {
+        let terms = self.catalogue.known_terms(id);
         copy.catalogue.put_license(terms.license.clone());
         copy.change_license_settings(id, &self.catalogue.settings.of_license(id).to_list());
         if let Some(extra) = self.extra_seats(id) {
@@ -73,6 +107,5 @@ impl Ledger {
                 copy.meters.put_top_up(top_up.clone());
             }
         }
-        copy
     }
 }
