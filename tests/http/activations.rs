@@ -413,6 +413,7 @@ async fn offline_machine_is_activated_with_a_request_file_and_a_permit_file() {
     let give_up = |code: String| server.post(&deactivate, json!({"return_code": code}));
     give_up(format!("return_{:032x}", 8)).await.problem(404, "NOT_FOUND");
     give_up(code.clone()).await.expect(204);
+    give_up(code.clone()).await.problem(404, "NOT_FOUND");
     let license = server.get(&format!("/licenses/{}", sold.license)).await.expect(200);
     assert_eq!(
         (&license["seats"]["in_use"], &license["seats"]["ghosts"]),

@@ -317,7 +317,7 @@ fn valid_for_sharing(schema: &str, seat: &Value) -> Option<Value> {
         }
         "RuleTestRequest" => json!({
             "use": {"cores": 1}, "user": "a@b.example", "groups": ["cfd"], "address": "10.0.0.1", "system_user": "ann",
-            "host": "lab-1", "project": "wing",
+            "host": "lab-1", "project": "wing", "request": "borrow_0",
         }),
         _ => return None,
     })

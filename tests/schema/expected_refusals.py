@@ -87,10 +87,7 @@ EXPECTED = [
     Expected("excludes an overlap", "rotate_license_key", "end_sessions", "^cannot be combined"),
     Expected("too long for a token", "*_plan", "entitlements", "^a session token has room"),
     Expected("too long for a token", "*_license", "entitlements", "^a session token has room"),
-    *(
-        Expected("invalid period", figure, "from", "^expected a time before `to`|^expected at most 366 days")
-        for figure in FIGURES
-    ),
+    *(Expected("invalid period", figure, "from", "^expected a start ") for figure in FIGURES),
     *(Expected("too many records", figure, "from", "^more than .* records|too long to replay") for figure in FIGURES),
     Expected("invalid period", "get_activations_by_day", "from", "^give a time before the end"),
     # The settings of a plan depend on its kind of seat and on each other, and the dates of a license on its plan.
@@ -106,7 +103,7 @@ EXPECTED = [
     Expected("one of two", "extend_license", "*", "^missing; give a date|^give this or"),
     Expected("not one change", "preview_license_change", "body", "^give exactly one change"),
     Expected("needs a unit", "*", "step", "^only with `unit`"),
-    Expected("invalid period", "report_site_usage", "*", "^expected a past time|^this site keeps its history only"),
+    Expected("invalid period", "report_site_usage", "*", "^expected a start |^this site keeps its history only"),
     Expected("no duration", "extend_license", "by", "^it is not a duration|^it has no clear unit|a later end$"),
     Expected("no end", "extend_license", "by", "give it an end date$"),
     Expected("unknown name", "set_time_zone", "time_zone", "^no time zone has this name"),
@@ -189,6 +186,7 @@ EXPECTED = [
     Expected("no table", "import_table", "ignore_unknown_columns", "^these columns are unknown"),
     Expected("unknown id", "*import*", "plan", NO_PLAN),
     Expected("no request of a machine", "borrow_seat", "request", "^expected the machine's|copy it again"),
+    Expected("no request of a machine", "test_rules", "request", "^expected the machine's|copy it again"),
     Expected("no request of a machine", "activate_machine", "request", "^expected the machine's|copy it again"),
     Expected("no return code", "deactivate_machine", "return_code", "^expected return_"),
     Expected("no return code", "return_seat", "return_code", "^expected return_"),

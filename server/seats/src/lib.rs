@@ -17,7 +17,6 @@ mod after_recovery;
 mod batch;
 mod call;
 mod check;
-mod codes;
 pub mod direct;
 mod headers;
 mod heartbeat;

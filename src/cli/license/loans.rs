@@ -17,7 +17,7 @@ use crate::cli::resource::Kind;
 use crate::cli::unit_flags::{self, by_name, counts};
 use crate::cli::{Answered, parse};
 use crate::client::Client;
-use crate::client::api::{self, Loan, Object};
+use crate::client::api::{self, Loan, Object, Returned};
 
 /// How loans are shown.
 const KIND: Kind<Loan> = Kind {
@@ -141,19 +141,35 @@ impl Verb {
             Self::Return { codes } => {
                 let body = json!({"return_code": return_codes(&codes)?});
                 let returned = client.call(api::return_seat(&body)).await?;
-                show_ended(output, &returned, &returned.sessions())
+                Ok(output.answer(&returned, |_| returned_text(&returned))?)
             }
             Self::WriteOff { session, reason } => {
                 let body = json!({"reason": reason});
                 let ended = client.call(api::write_off_seat(&session, &body)).await?;
-                show_ended(output, &ended, &[ended.session()])
+                Ok(output.answer(&ended, |_| format!("The loan has ended: {}.\n", ended.session()))?)
             }
         }
     }
 }
 
-fn show_ended(output: Output, answer: &impl Object, sessions: &[String]) -> Answered {
-    Ok(output.answer(answer, |_| format!("The loan has ended: {}.\n", sessions.join(", ")))?)
+/// One line for each loan, which says whether this call ended it.
+fn returned_text(returned: &Returned) -> String {
+    let earlier = returned.already_ended();
+    let line = |session: &String| match earlier.iter().find(|loan| loan.session() == *session) {
+        None => format!("The loan has ended: {session}.\n"),
+        Some(loan) => {
+            let how = if loan.returned() == Some(true) {
+                "was already returned"
+            } else {
+                "had already ended"
+            };
+            format!(
+                "The loan {session} {how} at {}. Its code freed no seat.\n",
+                loan.ended_at()
+            )
+        }
+    };
+    returned.sessions().iter().map(line).collect()
 }
 
 /// The codes in the arguments and in the files that they name. A code may be split over several arguments.

@@ -1,5 +1,6 @@
 //! Sessions for operators, by public name. The calls for client applications are in `seats`.
 
+pub mod codes;
 pub mod list;
 pub mod stream;
 pub mod view;

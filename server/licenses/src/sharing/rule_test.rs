@@ -2,19 +2,20 @@
 
 use axum::Json as Answer;
 use axum::extract::State;
-use ledger::sharing::Facts;
+use ledger::sharing::{Effect, Facts};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::counts::CountsBody;
 use usher_api::http::extract::{InPath, MaybeJson};
 use usher_api::http::problem::ApiError;
-use usher_api::http::text::RuleValue;
+use usher_api::http::text::{LoanText, RuleValue};
 use utoipa::ToSchema;
 
 use super::facts;
 use super::rules::stored;
 use crate::licenses::view::named;
+use crate::sessions::codes::MachineRequest;
 
 /// A request to test. An omitted field is treated as unknown about the request.
 #[derive(Default, Deserialize, ToSchema)]
@@ -33,6 +34,8 @@ pub(super) struct RuleTestRequest {
     system_user: Option<RuleValue>,
     host: Option<RuleValue>,
     project: Option<RuleValue>,
+    /// A machine's request for a loan, `borrow_…`. It states the host, unless `host` is given.
+    request: Option<LoanText>,
 }
 
 /// What the rules say about a request.
@@ -48,6 +51,10 @@ pub(super) struct RuleTestResult {
     units: CountsBody,
     /// The rules that apply to the request, in their order.
     met: Vec<MetRule>,
+    /// The longest loan that the license and these rules allow the request, in days. Omitted if the license does not
+    /// allow borrowing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    borrow_days: Option<u64>,
 }
 
 /// A rule that applies to a request.
@@ -78,6 +85,8 @@ pub(super) async fn test_rules(
     let address = fact(&request.address)
         .map(|text| text.parse().map(facts::address))
         .transpose();
+    let machine = request.request.as_deref().map(MachineRequest::parse).transpose()?;
+    let borrower = machine.and_then(|machine| facts::fact(machine.client().hostname.as_deref()?));
     let facts = Facts {
         user: fact(&request.user),
         groups: request
@@ -85,7 +94,7 @@ pub(super) async fn test_rules(
             .map(|names| facts::groups(Some(&rules), names.iter().map(|name| &**name))),
         address: address.map_err(|_| ApiError::field("address", "expected an IP address, such as 10.1.2.3"))?,
         system_user: fact(&request.system_user),
-        host: fact(&request.host),
+        host: fact(&request.host).or(borrower),
         project: fact(&request.project),
     };
     let named = request.named.unwrap_or_default().0;
@@ -96,12 +105,18 @@ pub(super) async fn test_rules(
         rule: met.position,
         by_missing_fact: met.is_by_missing_fact,
     });
+    let loan_limits = outcome.met.iter().filter_map(|met| match met.rule.effect {
+        Effect::Borrow(days) => Some(u64::from(days)),
+        _ => None,
+    });
+    let days = api.cluster().ledger(|ledger| ledger.borrow_days(license));
     let demand = outcome.verdict.as_ref().ok();
     Ok(Answer(RuleTestResult {
         allowed: demand.is_some(),
         priority: demand.map_or(0, |demand| demand.priority),
         units: CountsBody(demand.map_or_default(ledger::sharing::Demand::units)),
         met: met.collect(),
+        borrow_days: (days > 0).then(|| loan_limits.fold(days, u64::min)),
         problem: outcome
             .verdict
             .err()

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ledger::Ledger;
 use ledger::id::{ActivationNo, CustomerId, LicenseId, PlanId};
+use ledger::site::NOT_GRANTED;
 use serde_json::{Value, json};
 use usher_api::Api;
 
@@ -23,14 +24,19 @@ const BILLING_COMMANDS: [&str; 6] = [
 /// Adds the current names. Removed objects have none.
 pub(super) fn add(api: &Api, ledger: &Ledger, records: &mut [Record]) {
     for record in records {
-        record.actor_name =
-            name_of(ledger, &record.actor).or_else(|| is_by_stripe(api, ledger, record).then(|| "Stripe".to_owned()));
+        record.actor_name = name_of(ledger, &record.actor)
+            .or_else(|| is_by_stripe(api, ledger, record).then(|| "Stripe".to_owned()))
+            .or_else(|| is_by_grant(ledger, record).then(|| "A new grant".to_owned()));
         let about = record.license.as_ref().or(record.subject.as_ref());
         record.about_name = about.and_then(|id| name_of(ledger, id));
         record.title =
             (record.refused.as_ref()).map(|(id, rejection)| Cause::of(kind_of(ledger, *id), rejection).title());
         record.host = record.host.take().or_else(|| trial_computer(ledger, record));
         for change in &mut record.changes {
+            // A pool that is created without an end gets the grant's end, which its record does not state.
+            if change.field == "expires_at" && ledger.site().is_some() {
+                change.before.take_if(|end| end.is_null());
+            }
             for value in change.before.iter_mut().chain([&mut change.after]) {
                 match change.field.as_str() {
                     "plan" => name_plan(ledger, value),
@@ -69,6 +75,12 @@ fn is_by_stripe(api: &Api, ledger: &Ledger, record: &Record) -> bool {
             .as_deref()
             .is_some_and(|command| BILLING_COMMANDS.contains(&command))
         && license().is_some_and(|license| api.billing_of(ledger, license).is_some())
+}
+
+/// Whether the installation of a grant moved a pool's end or ended a session.
+fn is_by_grant(ledger: &Ledger, record: &Record) -> bool {
+    let moves_end = record.command.as_deref() == Some("extend_license");
+    record.actor == "system" && ledger.site().is_some() && (moves_end || record.reason.as_deref() == Some(NOT_GRANTED))
 }
 
 /// The ids of a customer's licenses. Empty for the id of anything else.

@@ -190,10 +190,16 @@ async fn read(api: &Api, facts: &LedgerFacts, (from, to): (Option<At>, Option<At
     let to = to.unwrap_or(end).min(end);
     let from = from.unwrap_or_else(|| At::from_ms(to.ms().saturating_sub(PERIOD_DEFAULT.ms())));
     if from >= to {
-        return Err(ApiError::field("from", "expected a time before `to`, and in the past"));
+        return Err(ApiError::field(
+            "from",
+            "expected a start in the past, before the end of the period",
+        ));
     }
     if to.since(from) > PERIOD_MAX {
-        return Err(ApiError::field("from", "expected at most 366 days before `to`"));
+        return Err(ApiError::field(
+            "from",
+            "expected a start at most 366 days before the end of the period",
+        ));
     }
     // The period must not start before the license: until then there were no seats, which is different from unused
     // seats.

@@ -21,6 +21,7 @@ use usher_api::http::text::LoanText;
 use usher_api::http::time::Timestamp;
 use usher_api::time_zone::End;
 use usher_licenses::licenses::view::named;
+use usher_licenses::sessions::codes::{MachineRequest, returned_by};
 use usher_node::keyed_hash::fingerprint_hash;
 use utoipa::ToSchema;
 
@@ -28,7 +29,6 @@ use super::hardware::{Candidates, Reported};
 use super::list::{Activation, is_floating};
 use super::permit::{Asked, permit};
 use crate::check_certificate;
-use crate::codes::{MachineRequest, returned_by};
 use crate::refusal::refused;
 
 fn check_has_activations(api: &Api, license: LicenseId) -> Result<(), ApiError> {
@@ -195,8 +195,8 @@ fn returned(api: &Api, license: LicenseId, codes: &[SessionHash]) -> Result<Acti
                 .no,
         )
     });
-    let detail =
-        "No computer of this license has this return code. Either the code is mistyped, or the seat is already free.";
+    let detail = "No computer of this license has this return code, so no seat was freed. Either the code was already \
+                  used, or it is mistyped.";
     found.ok_or_else(|| ApiError::new(Code::NotFound, detail).missing(Kind::Activation))
 }
 

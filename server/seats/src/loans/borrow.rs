@@ -27,12 +27,12 @@ use usher_api::http::text::{LoanText, RuleValue};
 use usher_api::http::time::{Timestamp, until};
 use usher_licenses::licenses::assignments::Target;
 use usher_licenses::licenses::view::named;
+use usher_licenses::sessions::codes::MachineRequest;
 use usher_licenses::sharing::facts::fact;
 use usher_node::keyed_hash::fingerprint_hash;
 use utoipa::ToSchema;
 
 use super::list::Loan;
-use crate::codes::MachineRequest;
 use crate::headers::Protocol;
 use crate::{check_certificate, sign, terms_of};
 use usher_api::http::activation_refusals::client_too_old;

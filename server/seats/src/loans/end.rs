@@ -7,7 +7,7 @@ use ledger::actor::Actor;
 use ledger::command::{Command, Proposal};
 use ledger::id::{SessionHash, SessionNo};
 use ledger::outcome::Outcome;
-use ledger::seat::SessionState;
+use ledger::seat::{EndCause, SessionState};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -18,10 +18,10 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::ReasonRequest;
 use usher_api::http::resource::Resource;
 use usher_api::http::text::LoanText;
+use usher_api::http::time::Timestamp;
+use usher_licenses::sessions::codes::returned_by;
 use usher_licenses::sessions::view::{Session, named, shown};
 use utoipa::ToSchema;
-
-use crate::codes::returned_by;
 
 /// A request to return a borrowed seat.
 #[derive(Deserialize, ToSchema)]
@@ -36,6 +36,34 @@ pub(crate) struct ReturnRequest {
 pub(crate) struct Returned {
     /// The public names of the loans' sessions. Unknown return codes are ignored.
     sessions: Vec<id::SessionName>,
+    /// Those of the loans that had ended before this call. Their codes freed no seat. Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    already_ended: Vec<EndedLoan>,
+}
+
+/// A loan that had ended before its return code arrived.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct EndedLoan {
+    /// The public name of the loan's session.
+    session: id::SessionName,
+    /// When the loan ended.
+    ended_at: Timestamp,
+    /// Whether the loan was returned. Otherwise it expired, was written off, or ended with a grant.
+    returned: bool,
+}
+
+impl EndedLoan {
+    fn of(session: SessionState<'_>) -> Option<Self> {
+        let SessionState::Ended(ended) = session else {
+            return None;
+        };
+        Some(Self {
+            session: Id(ended.hash.public()),
+            ended_at: Timestamp(ended.ended_at),
+            returned: ended.cause == EndCause::Released,
+        })
+    }
 }
 
 /// Return a borrowed seat. The return code authorises the call. For ten minutes, repeating it is not an error.
@@ -50,27 +78,35 @@ pub(super) async fn return_seat(
 ) -> Result<Answer<Returned>, ApiError> {
     let hashes = returned_by(&request.value.return_code)?;
     api.cluster().barrier().await?;
-    let mut sessions = Vec::new();
+    let (mut sessions, mut already_ended) = (Vec::new(), Vec::new());
     for hash in hashes {
-        if end_returned(&api, &hash).await? {
-            sessions.push(Id(hash.public()));
+        if !end_returned(&api, &hash).await? {
+            let ended = |ledger: &Ledger| EndedLoan::of(ledger.session_by_hash(&hash)?);
+            let Some(ended) = api.cluster().ledger(ended) else {
+                continue;
+            };
+            already_ended.push(ended);
         }
+        sessions.push(Id(hash.public()));
     }
     if sessions.is_empty() {
-        let unknown = "No loan has this return code. Either the code is mistyped, or the seat is already free. \
-                       For an activated computer, enter the code in the portal or with `usher license deactivate`.";
+        let unknown = "No loan has this return code, so no seat was freed. Either the loan has already ended, or the \
+                       code is mistyped. For an activated computer, enter the code in the portal or with \
+                       `usher license deactivate`.";
         return Err(ApiError::new(Code::SessionNotFound, unknown));
     }
-    Ok(Answer(Returned { sessions }))
+    Ok(Answer(Returned {
+        sessions,
+        already_ended,
+    }))
 }
 
-/// Ends a loan if it is still active. Returns whether the session is known.
+/// Ends a loan if it is still active. Returns whether this call ended it.
 async fn end_returned(api: &Api, hash: &SessionHash) -> Result<bool, ApiError> {
-    let (is_known, live) = api.cluster().ledger(|ledger| {
-        let session = ledger.session_by_hash(hash);
-        (session.is_some(), live_loan(ledger, session))
-    });
-    let Some(session) = live? else { return Ok(is_known) };
+    let live = api
+        .cluster()
+        .ledger(|ledger| live_loan(ledger, ledger.session_by_hash(hash)));
+    let Some(session) = live? else { return Ok(false) };
     let proposal = Proposal {
         actor: Actor::Client,
         ..Proposal::by_system(Command::EndLoan {
@@ -78,8 +114,14 @@ async fn end_returned(api: &Api, hash: &SessionHash) -> Result<bool, ApiError> {
             written_off: None,
         })
     };
-    match api.propose(proposal).await?.outcome {
+    let applied = api.propose(proposal).await?;
+    match applied.outcome {
         Outcome::Rejected(rejection) => Err(rejection.into()),
+        Outcome::Released { by_this: false } => {
+            // A concurrent call has ended the loan, and the caller reads how.
+            api.cluster().wait_for_command(applied.seq).await?;
+            Ok(false)
+        }
         _ => Ok(true),
     }
 }

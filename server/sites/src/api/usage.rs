@@ -82,7 +82,7 @@ pub(super) async fn report_site_usage(
     if from >= to || to.since(from) > PERIOD_MAX {
         return Err(ApiError::field(
             "from",
-            "expected a past time, at most 366 days before `to`",
+            "expected a start in the past, at most 366 days before the end of the period",
         ));
     }
     if to <= kept_from {

@@ -22,23 +22,25 @@ const RETURN_CODE_BYTES: usize = "return_".len() + 32;
 
 /// A machine's request for a loan or a permit. Unknown members are ignored, so that newer clients can add some.
 #[derive(Deserialize)]
-pub(crate) struct MachineRequest {
-    pub(crate) hardware_id: HardwareId,
+pub struct MachineRequest {
+    /// The machine's fingerprint.
+    pub hardware_id: HardwareId,
     hostname: Option<ClientText>,
     /// The same value as the header `Usher-Hardware`, if the client supports permits.
-    pub(crate) hardware: Option<String>,
+    pub hardware: Option<String>,
     /// The same value as the header `Usher-Hardware-Candidates`.
-    pub(crate) candidates: Option<String>,
+    pub candidates: Option<String>,
     /// Whether the permit is for all accounts of the machine.
     #[serde(default)]
-    pub(crate) all_accounts: bool,
+    pub all_accounts: bool,
     /// The same value as the header `Usher-Protocol`.
-    pub(crate) protocol: Option<u32>,
+    pub protocol: Option<u32>,
     return_hash: Challenge,
 }
 
 impl MachineRequest {
-    pub(crate) fn parse(text: &str) -> Result<Self, ApiError> {
+    /// Reads the request from the text of the member `request`.
+    pub fn parse(text: &str) -> Result<Self, ApiError> {
         let invalid = |problem| ApiError::field("request", problem);
         let (_, rest) = text
             .split_once("borrow_")
@@ -67,11 +69,13 @@ impl MachineRequest {
             .then(|| serde_json::from_slice(json).ok())?
     }
 
-    pub(crate) fn session(&self) -> SessionHash {
+    /// The session of the loan that this request asks for.
+    pub fn session(&self) -> SessionHash {
         session_of(&self.return_hash)
     }
 
-    pub(crate) fn client(self) -> Arc<ClientInfo> {
+    /// What the machine reported about itself.
+    pub fn client(self) -> Arc<ClientInfo> {
         let hostname = self.hostname.filter(|name| !name.is_empty()).map(Arc::from);
         Arc::new(ClientInfo {
             hostname,
@@ -82,7 +86,7 @@ impl MachineRequest {
 
 /// Parses return codes, and returns the sessions that they end. A machine that has extended its loan prints several
 /// codes.
-pub(crate) fn returned_by(codes: &str) -> Result<Vec<SessionHash>, ApiError> {
+pub fn returned_by(codes: &str) -> Result<Vec<SessionHash>, ApiError> {
     let is_code = |code: &[u8]| {
         code.len() == RETURN_CODE_BYTES
             && code
