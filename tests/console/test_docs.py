@@ -16,6 +16,12 @@ ANSWERS = {
     "I have a new computer": "use-your-license.html",
     "activaton": "activations.html",
     "drain_seconds": "settings.html",
+    "lending seats": "borrowing.html",
+    "block a computer": "rules.html#deny",
+    "deny a host": "rules.html#deny",
+    "kick a user": "seats.html#free-a-seat",
+    "give money back": "billing.html#refunds",
+    "freeze a license": "plans.html#suspend",
 }
 
 

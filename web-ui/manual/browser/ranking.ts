@@ -1,6 +1,7 @@
 // Finds the sections that answer a question.
 import MiniSearch from 'minisearch';
 import { stemmer } from 'stemmer';
+import { termsFor } from './synonyms';
 
 /** A section of a page. `id` is the section's URL. */
 export interface Entry {
@@ -22,17 +23,6 @@ const FILLERS = new Set(
 );
 /** Lowers the rank of reference and design pages, because a guide answers most questions better. */
 const WEIGHTS: Record<string, number> = { Reference: 0.6, Internals: 0.35 };
-
-/** What readers type, and the manual's word for it. */
-const SYNONYMS: [RegExp, string][] = [
-  [/\bback(ing)? up\b/gi, 'backup'],
-  [/\blicenc/gi, 'licens'],
-  [/\bapps?\b/gi, 'application'],
-  [/\b(2fa|mfa)\b/gi, 'second factor'],
-  [/\bemail/gi, 'mail'],
-  [/\bssl\b/gi, 'TLS'],
-  [/\bk8s\b/gi, 'Kubernetes'],
-];
 
 /** A name such as SEAT_LIMIT_REACHED or --mail-key counts as a whole and by its parts. */
 function words(text: string): string[] {
@@ -60,7 +50,7 @@ export function searchIn(entries: Entry[]): (question: string) => Result[] {
   index.addAll(entries);
   return (question) =>
     index
-      .search(SYNONYMS.reduce((text, [theirs, ours]) => text.replace(theirs, ours), question))
+      .search([...termsFor(question), question].join(' '))
       .slice(0, RESULTS_MAX)
       .flatMap(({ id, terms }) => {
         const entry = byId.get(id);
