@@ -1,19 +1,25 @@
 """Borrowed seats, with the Python SDK as the computer."""
 
 import re
+import socket
 from datetime import UTC, datetime, timedelta
+from zoneinfo import ZoneInfo
 
 from .downloads import download
 from .laptop import Laptop
 
 
-def test_a_team_admin_borrows_and_returns_a_seat_and_only_the_vendor_writes_one_off(server, tab, open_tab):
+def test_a_team_admin_borrows_and_returns_a_seat_and_only_the_vendor_writes_one_off(server, open_tab):
+    tab = open_tab(timezone_id="America/Los_Angeles")
     license = server.sell("Survey", "Fieldwork Ltd", seats=1, entitlements={"usher.borrow_days": 7})
     laptop = Laptop(server, license["license_key"])
     server.person("fay@fieldwork.example", "Fay", "member-admin", license["customer"]["id"])
+    rule = {"effect": "borrow", "days": 3, "match": {"hosts": [socket.gethostname()]}}
+    server.must("PUT", f"/licenses/{license['id']}/rules", {"rules": [rule]})
     tab.open_as(f"{server.url}/portal/licenses/{license['id']}", "fay@fieldwork.example")
 
     tab.press("Borrow a seat")
+    tab.sees("At most 7 days")
     request = laptop.borrow("request")
     tab.dialog.get_by_label("Request of the computer").fill(request[:-9])
     tab.press("Borrow and download")
@@ -21,16 +27,29 @@ def test_a_team_admin_borrows_and_returns_a_seat_and_only_the_vendor_writes_one_
     tab.check_accessibility()
 
     tab.dialog.get_by_label("Request of the computer").fill(request)
+    tab.sees(re.compile("At most 3 days.*Time zone: America/Los_Angeles"))
+    tab.fill("Last day", f"{datetime.now(ZoneInfo('America/Los_Angeles')) + timedelta(days=1):%F}")
+    tab.inspect("borrow", axe=False)
     file = download(tab.button("Borrow and download"))
     assert "has a seat of survey until" in laptop.borrow("import", file.path())
     tab.page.get_by_role("cell", name="Fay").wait_for()
+    tab.page.get_by_role("cell", name="23:59:59").wait_for()
     tab.text("borrowed", exact=True).wait_for()
     assert tab.button(re.compile("^(Write off|Free the seat)")).count() == 0
 
     tab.press("Return a seat")
-    tab.dialog.get_by_label("Return code").fill(laptop.borrow("return"))
+    code = laptop.borrow("return")
+    tab.fill("Return code", code)
     tab.confirm("Return seat")
     tab.sees("No borrowed seats")
+
+    tab.press("Return a seat")
+    tab.fill("Return code", code)
+    tab.press("Return seat")
+    tab.dialog.get_by_text("was already returned").wait_for()
+    tab.inspect("returned-before", axe=False)
+    assert "was already returned" in server.run("license", "return", code)
+    server.must("PUT", f"/licenses/{license['id']}/rules", {"rules": []})
 
     # The longest loan, by a clock that is a minute ahead of the cluster's.
     end = datetime.now(UTC) + timedelta(days=7, minutes=1)

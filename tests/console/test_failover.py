@@ -40,6 +40,21 @@ def test_the_console_keeps_working_when_the_leader_dies(cluster, tab, open_tab):
 
     # A page that the dead node served links to the other nodes.
     stranded.page.locator(f'a[href="{follower.url}/products"]').wait_for()
+    stranded.page.keyboard.press("/")
+    stranded.link("Live seats").click()
+    stranded.press("Try again")
+    stranded.page.locator(f'a[href="{follower.url}/seats"]').wait_for()
+    stranded.inspect("node-down")
+    # The browser logs the scripts that it could not load.
+    stranded.errors.clear()
+
+    tab.page.goto(f"{follower.url}/cluster")
+    tab.sees("Seats still work")
+    next(node for node in cluster.nodes if node not in (leader, follower)).kill()
+    tab.refresh_until_visible(tab.main.get_by_text("No leader: seats cannot be taken"))
+    follower.kill()
+    tab.sees("Open this page on another node")
+    expect(tab.page.get_by_role("table", name="Nodes")).to_be_hidden()
 
 
 def test_the_console_opens_without_the_time_zone_and_gets_it_later(server, tab):

@@ -7,7 +7,8 @@ from playwright.sync_api import expect
 from .downloads import download, text_of
 
 
-def test_lists_are_sorted_filtered_and_exported(server, tab):
+def test_lists_are_sorted_filtered_and_exported(server, open_tab):
+    tab = open_tab(timezone_id="America/Los_Angeles")
     key = server.sell("Sorter", "Aardvark Ltd", seats=1)["license_key"]
     server.must("POST", "/customers", {"name": "Zebra Ltd"})
     server.acquire(key, "first")
@@ -27,6 +28,18 @@ def test_lists_are_sorted_filtered_and_exported(server, tab):
     activity = tab.page.get_by_role("table", name="Activity")
     activity.get_by_text(re.compile("^Refused")).first.wait_for()
     expect(activity.get_by_text("Seat taken")).to_have_count(0)
+
+    starts = set()
+    tab.page.on("request", lambda request: starts.update(re.findall(r"from=([\d-]+T\d+)", request.url)))
+    first_day = tab.page.get_by_label("From")
+    first_day.press_sequentially("11112091", delay=50)
+    expect(first_day).to_have_value("2091-11-11")
+    tab.sees("No matching activity", "America/Los_Angeles")
+    assert starts == {"2091-11-11T08"}
+    tab.inspect("activity-period")
+    for key in ["Backspace", "Shift+Tab"] * 3:
+        tab.page.keyboard.press(key)
+    activity.get_by_text(re.compile("^Refused")).first.wait_for()
 
 
 def test_the_closed_periods_of_meters_are_exported_as_on_the_command_line(server, tab):

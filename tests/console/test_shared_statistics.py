@@ -2,6 +2,8 @@
 
 import re
 
+from playwright.sync_api import expect
+
 
 def inspect(tab, name, text):
     tab.sees(text)
@@ -27,6 +29,9 @@ def test_units_waits_and_chargeback_are_shown_and_a_refusal_names_its_unit(serve
     tab.heading("Waiting times").wait_for()
     tab.page.get_by_role("cell", name="wing").wait_for()
     inspect(tab, "usage-of-units", "1 refusal and 1 wait because too few cores")
+    tab.fill("Last day (UTC)", "2020-01-31")
+    inspect(tab, "reversed-period", "Expected a start in the past, before the end of the period.")
+    expect(tab.main).not_to_contain_text("INVALID_REQUEST")
 
     tab.page.goto(f"{server.url}/refusals?license={license['id']}")
     tab.link("Too few cores were free").click()

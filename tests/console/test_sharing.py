@@ -64,7 +64,7 @@ def test_an_admin_reserves_cores_for_a_group_tries_a_request_and_sees_the_queue(
     trial.get_by_text(re.compile("Rule 1: Deny requests with cores.*does not state")).wait_for()
     tab.press("Remove rule 1")
     tab.confirm("Remove")
-    trial.get_by_text("Allowed: it takes 8 cores").wait_for()
+    trial.get_by_text("The rules allow it: it needs 8 cores").wait_for()
     trial.get_by_text("Rule 1: Reserve 16 cores").wait_for()
 
     assert start_job(server, license, "bob", 40) == 200
@@ -159,12 +159,35 @@ def test_saving_a_rule_does_not_overwrite_the_change_of_another_admin(server, ta
     tab.page.get_by_role("menuitem", name="Add a rule").click()
     tab.pick("Effect", "Maximum together")
     tab.dialog.get_by_label("How many").fill("3")
+    tab.press("Add a group first")
+    tab.dialog.get_by_label("Name").fill("cfd")
+    tab.dialog.get_by_placeholder("ann").fill("ann")
+    tab.press("Add the group")
+    tab.dialog.get_by_label("Groups").wait_for()
+    # The click turns this text into a tag, which adds a note above the button.
+    tab.dialog.get_by_placeholder("lab-*").fill("lab-1")
 
     other_rules = [{"effect": "priority", "unit": "seats", "priority": 5, "match": {"hosts": ["ci-*"]}}]
     server.must("PUT", f"/licenses/{license['id']}/rules", {"rules": other_rules})
     tab.press("Add the rule")
-    tab.dialog.get_by_role("alert").wait_for()
+    tab.sees("Another person has changed the rules")
+    inspect(tab, "rule-conflict")
     assert server.must("GET", f"/licenses/{license['id']}/rules")["rules"] == other_rules
+    tab.confirm("Add the rule")
+    [other, own] = server.must("GET", f"/licenses/{license['id']}/rules")["rules"]
+    assert ([other], own["count"], own["match"]) == (other_rules, 3, {"hosts": ["lab-1"]})
+
+    # An edit is not applied to another rule that has taken its place.
+    tab.press("Edit rule 2")
+    server.must("PUT", f"/licenses/{license['id']}/rules", {"rules": [own, other]})
+    tab.press("Save")
+    tab.sees("was changed or moved")
+    tab.confirm("Cancel")
+
+    server.must("PUT", f"/licenses/{license['id']}/rules", {"rules": [own, other, {"effect": "allow"}]})
+    tab.press("Show its rules")
+    tab.sees("Rule 3: Allow requests", "ignores what is in use")
+    inspect(tab, "rule-test")
 
 
 def test_a_vendor_adds_units_to_a_plan_and_raises_them_for_one_license(server, tab):

@@ -147,6 +147,9 @@ def test_a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_aft
 
     at_site.press("New pool")
     dialog.get_by_label("Name").fill("Engineering")
+    dialog.get_by_label("Seats").clear()
+    at_site.press("Create pool")
+    dialog.get_by_text("Enter the number of seats").wait_for()
     dialog.get_by_label("Seats").fill("13")
     at_site.press("Create pool")
     dialog.get_by_text("can have at most 12").wait_for()
@@ -168,7 +171,7 @@ def test_a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_aft
 
     at_site.press("Usage report")
     dialog.get_by_label("First day").fill("2020-01-01")
-    dialog.get_by_text("at most 366 days").wait_for()
+    inspect(at_site, "long-period", "at most 366 days")
     dialog.get_by_label("Last day").fill("2020-01-31")
     inspect(at_site, "usage", "Seats over")
     usage = save(at_site, "Save file")
@@ -197,6 +200,8 @@ def test_a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_aft
     inspect(at_vendor, "vendor", "A renewal for Acme was refused")
 
     assert run(site, "grant install", save(at_vendor, "Allow and renew"))["grant"]["serial"] == 2
+    [moved] = run(site, "audit list --command extend_license")["items"]
+    assert (moved["actor_name"], "before" in moved["changes"][0]) == ("A new grant", False)
     at_vendor.text("A renewal for Acme was refused").wait_for(state="detached")
     with at_vendor.page.expect_download() as evidence:
         at_vendor.button("refused as restored").click()

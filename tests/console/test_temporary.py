@@ -22,6 +22,11 @@ def test_extra_seats_and_an_old_key_last_until_a_date_and_a_leak_ends_all_sessio
     tab.dialog.get_by_text("today or a later date").wait_for()
     tab.check_accessibility()
     tab.dialog.get_by_label("Last day").fill("2099-01-31")
+    # With half a year, the dialog must not save the date that it had before.
+    tab.dialog.get_by_label("Last day").press_sequentially("111120\n")
+    tab.wait_until_loaded()
+    assert not server.must("GET", f"/licenses/{license['id']}")["seats"].get("extra")
+    tab.dialog.get_by_label("Last day").fill("2099-01-31")
     tab.confirm("Save")
     tab.sees("10 extra seats until 31 Jan 2099")
 

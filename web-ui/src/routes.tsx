@@ -1,5 +1,6 @@
 // Every route of the console.
 import { createRootRoute, createRoute, createRouter, Link, lazyRouteComponent } from '@tanstack/react-router';
+import { checkServed, reloadIfServed } from './api/client';
 import { BASE_PATH } from './basePath';
 import type {
   ActivityFilters,
@@ -26,19 +27,26 @@ const root = createRootRoute({
   component: RequireLogin,
   validateSearch: (search: { dialog?: unknown }): { dialog?: string } => ({ dialog: text(search.dialog) }),
 });
-const at = <const Path extends string>(path: Path, load: () => Promise<{ Page: React.ComponentType }>) =>
-  createRoute({ getParentRoute: () => root, path, component: lazyRouteComponent(load, 'Page') });
+
+type Load = () => Promise<{ Page: React.ComponentType }>;
+
+/** The router reloads if a page's script is missing, as after an upgrade. A node that is down must give another error. */
+const page = (load: Load) =>
+  lazyRouteComponent(() => load().catch((error) => checkServed().then(() => Promise.reject(error))), 'Page');
+
+const at = <const Path extends string>(path: Path, load: Load) =>
+  createRoute({ getParentRoute: () => root, path, component: page(load) });
 
 /** A page whose filters are in its URL. Invalid filters are ignored. */
 const listAt = <const Path extends string, Filters extends object>(
   path: Path,
-  load: () => Promise<{ Page: React.ComponentType }>,
+  load: Load,
   readers: { [name in keyof Filters]-?: (value: unknown) => Filters[name] },
 ) =>
   createRoute({
     getParentRoute: () => root,
     path,
-    component: lazyRouteComponent(load, 'Page'),
+    component: page(load),
     validateSearch: (search: { [name in keyof Filters]?: unknown }): Filters => {
       const names = Object.keys(readers) as (keyof Filters)[];
       return Object.fromEntries(names.map((name) => [name, readers[name](search[name])])) as Filters;
@@ -156,7 +164,7 @@ export const router = createRouter({
   defaultPendingComponent: Loading,
   defaultErrorComponent: ({ error }) => (
     <PageLayout title="This page could not be loaded">
-      <ErrorMessage error={error instanceof Error ? error : new Error(String(error))} again={() => location.reload()} />
+      <ErrorMessage error={error instanceof Error ? error : new Error(String(error))} again={reloadIfServed} />
     </PageLayout>
   ),
   defaultNotFoundComponent: () => (

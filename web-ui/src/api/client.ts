@@ -78,6 +78,16 @@ export async function body<T>(answer: Promise<{ data?: T; error?: unknown; respo
   throw readProblem(got.error, got.response.status);
 }
 
+/** Fails unless the page's own node responds. */
+export const checkServed = () => body(api.GET('/api/v1/branding'));
+
+/** A reload while the node is down would lose the page, and with it the links to the other nodes. */
+export const reloadIfServed = () =>
+  checkServed().then(
+    () => location.reload(),
+    () => {},
+  );
+
 const PAUSES_MS = [300, 800, 1500, 2500];
 
 /** A rate limit that lasts longer than this many seconds outlasts all pauses. */

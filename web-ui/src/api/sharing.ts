@@ -32,4 +32,9 @@ export const sharing = {
       queryKey: ['rules', id],
       queryFn: () => body(api.GET('/api/v1/licenses/{id}/rules', { params: { path: { id } } })),
     }),
+  test: (id: string, request: Schemas['RuleTestRequest'], version?: number) =>
+    queryOptions({
+      queryKey: ['rule-test', id, version, request],
+      queryFn: () => body(api.POST('/api/v1/licenses/{id}/rules/test', { params: { path: { id } }, body: request })),
+    }),
 };

@@ -3,7 +3,7 @@ import type { Record } from '../api/queries';
 import { meterReason } from '../meters/text';
 import { actionText, doneText } from './auditCommands';
 import { quantity } from './refusal';
-import { dateText } from './time';
+import { dateText, dateTimeText } from './time';
 import { UTC } from './timeZone';
 import type { Tone } from './tone';
 
@@ -61,6 +61,7 @@ export function recordText(record: Record): string {
     case 'identified':
       return `Seat taken by ${record.user?.email ?? record.user?.subject ?? 'a user'}`;
     case 'ended':
+      if (record.cause === 'revoked' && record.actor === 'system') return 'Session ended automatically';
       return ENDED[record.cause ?? ''] ?? 'Session ended';
     case 'linked':
       return record.customer ? 'Person and customer created by a first sign-in' : 'Provider account linked to a person';
@@ -70,6 +71,8 @@ export function recordText(record: Record): string {
       return command.startsWith('acquire') ? 'Refused' : `Could not ${actionText(command)}`;
     default:
       if (record.changes?.some(({ field }) => field === 'key_hint')) return 'License key replaced';
+      if (command === 'extend_license' && record.changes?.some(({ before }) => before === undefined))
+        return 'License end date set';
       return `${doneText(command)}${whose(record)}`;
   }
 }
@@ -90,7 +93,7 @@ export function recordReason({ event, command, reason, meter }: Record) {
     return meterReason(reason);
   if (command === 'extend_trial') return reason?.replace(/^act_\w+ until (\S+)$/, (_, end) => `until ${dateText(end)}`);
   return command === 'replace_key' || command === 'change_units' || command === 'borrow_seat'
-    ? reason?.replace(/\d{4}-\S+Z$/, (time) => dateText(time, command === 'borrow_seat' ? UTC : undefined))
+    ? reason?.replace(/\d{4}-\S+Z$/, (time) => (command === 'borrow_seat' ? dateTimeText : dateText)(time))
     : reason;
 }
 

@@ -4,7 +4,7 @@ import type { Role } from '../auth/login';
 import { ROLES } from './person';
 import { termText } from './plan';
 import { PLAN_SETTINGS } from './planSettings';
-import { dateText, durationText } from './time';
+import { dateText, durationText, zonedTimeText } from './time';
 import { UTC } from './timeZone';
 
 const FIELDS: { [field: string]: string } = {
@@ -71,11 +71,16 @@ export function changeTexts({ command, changes = [], share }: Record): ChangeTex
     ...changes,
     ...Object.entries(charged).map(([field, after]) => ({ field, after })),
   ];
-  const texts = fields.map(({ field, before, after }) => ({
-    name: fieldName(field),
-    before: before === undefined ? undefined : fieldText(command, field, differing(field, before, after)),
-    after: fieldText(command, field, differing(field, after, before)),
-  }));
+  const texts = fields.map(({ field, before, after }) => {
+    const isSameDay = field === 'expires_at' && fieldText(command, field, before) === fieldText(command, field, after);
+    const text = (own: unknown, other: unknown) =>
+      isSameDay && own ? zonedTimeText(String(own)) : fieldText(command, field, differing(field, own, other));
+    return {
+      name: fieldName(field),
+      before: before === undefined ? undefined : text(before, after),
+      after: text(after, before),
+    };
+  });
   return waited_seconds == null ? texts : [...texts, { name: 'Waited', after: durationText(waited_seconds) }];
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Cluster } from '../api/queries';
-import { clusterHealth, isFormerLeader, isImpaired } from './cluster';
+import { clusterHealth, isImpaired } from './cluster';
 
 const nodes = (...heard: (number | null)[]) =>
   heard.map((heard_ms_ago, place) => ({
@@ -54,16 +54,11 @@ test('a single node works but is a risk', () => {
   expect(isImpaired(cluster({ tolerance: 0 }))).toBe(true);
 });
 
-test('without a leader seats cannot be taken', () => {
-  expect(clusterHealth(cluster({ leader: null, tolerance: null })).sentence).toBe('No leader: seats cannot be taken');
-  expect(clusterHealth(cluster({ node: 2, tolerance: null })).sentence).toBe('demo-1 does not respond');
-});
-
-test('a leader without a majority is a former leader', () => {
-  const alone = cluster({ tolerance: null });
-  expect([isFormerLeader(alone), clusterHealth(alone).tone]).toEqual([true, 'bad']);
-  expect(isFormerLeader(cluster({ tolerance: 0 }))).toBe(false);
-  expect(isFormerLeader(cluster({ node: 2, tolerance: null }))).toBe(false);
+test('without a majority seats cannot be taken, whichever leader the node remembers', () => {
+  for (const facts of [{ leader: null }, { node: 1 }, { node: 2 }]) {
+    const { sentence, more } = clusterHealth(cluster({ ...facts, tolerance: null }));
+    expect(`${sentence}. ${more}`).toMatch(/^No leader: seats cannot be taken.*Start the nodes/);
+  }
 });
 
 test('a cluster with an expired certificate or a notice is not healthy', () => {

@@ -9,8 +9,8 @@ const SILENT_MS = 3_000;
 
 const WHILE_DOWN = 'While it is down, applications work only as far as their plans allow offline use.';
 
-/** Whether the answering node was the leader but no longer reaches a majority. */
-export const isFormerLeader = ({ tolerance, leader, node }: Cluster) => tolerance == null && leader === node;
+/** Whether the answering node reaches no leader with a majority. `leader` may still name the former one. */
+export const hasNoLeader = ({ tolerance }: Cluster) => tolerance == null;
 
 const isVoter = ({ role }: Node) => role === 'voter' || role === 'leader';
 
@@ -82,19 +82,12 @@ export function clusterHealth(cluster: Cluster): Health {
 }
 
 function nodeHealth(cluster: Cluster): Health {
-  const { tolerance, leader, voters, node } = cluster;
-  if (tolerance == null && leader != null && leader !== node) {
-    return {
-      tone: 'bad',
-      sentence: `${nodeName(cluster, leader)} does not respond`,
-      more: 'It is the leader. If it is down, the other nodes elect a new one within seconds.',
-    };
-  }
+  const { tolerance, leader, voters } = cluster;
   if (leader == null || tolerance == null) {
     return {
       tone: 'bad',
       sentence: 'No leader: seats cannot be taken',
-      more: 'A majority of the nodes must be up and connected. Start the nodes that are down, or restore the network between them.',
+      more: 'A majority of the nodes must be up and connected. Start the nodes that are down, or restore the network between them. A majority elects a leader within seconds.',
     };
   }
   const silent = silentVoters(cluster);

@@ -82,10 +82,7 @@ function dayBegins(date: string, days: number, zone: string): number {
   return within * MINUTE_MS;
 }
 
-/**
- * Whether a value is a complete date. A date input can also be empty or have a six-digit year; such a value is sent
- * unchanged, and the server refuses it.
- */
+/** Whether a value is a date. A date input can also be empty. */
 export const isDate = (value: string) => /^\d{4}-\d\d-\d\d$/.test(value);
 
 /** The last moment of a date, because a license that ends on a date is valid for that whole day. */

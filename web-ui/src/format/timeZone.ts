@@ -1,10 +1,10 @@
-// The vendor's time zone. The reader's own zone never changes a date.
+// The vendor's time zone. The reader's own zone never changes the date of a license.
 
-/**
- * The zone of dates that do not use the vendor's zone: updates, history, usage, grants, loans, tokens and
- * certificates.
- */
+/** The zone of dates that do not use the vendor's zone: updates, history, usage, grants, tokens and certificates. */
 export const UTC = 'UTC';
+
+/** The zone of what is shown with its time of day: activity and loans. */
+export const readerZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 let vendor = UTC;
 

@@ -4,8 +4,10 @@ import { api, type Schemas } from '../api/client';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { ENDS, type Ends, isCustomerScope, SCOPES, type Scope, tokenEnd } from '../format/apiToken';
+import { UTC } from '../format/timeZone';
 import { FormDialog } from '../ui/FormDialog';
 import { CustomerSelect } from './CustomerSelect';
+import { LastDayInput } from './LastDayInput';
 import { useFieldErrors } from './useFieldErrors';
 
 interface Values {
@@ -95,7 +97,7 @@ export function ApiTokenForm(props: { onClose: () => void; onDone: (token: Schem
       )}
       {scope === 'sales' && <TextInput label="Shop" placeholder="paddle" {...form.getInputProps('shop')} />}
       <Select label="Expires" allowDeselect={false} data={ENDS} {...form.getInputProps('ends')} />
-      {ends === 'day' && <TextInput label="Last day" type="date" {...form.getInputProps('day')} />}
+      {ends === 'day' && <LastDayInput zone={UTC} {...form.getInputProps('day')} />}
     </FormDialog>
   );
 }

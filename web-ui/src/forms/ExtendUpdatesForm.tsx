@@ -1,5 +1,4 @@
 // Moves the end of a license's updates, by a year unless another day is chosen.
-import { TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { api } from '../api/client';
 import type { License } from '../api/queries';
@@ -7,6 +6,7 @@ import { useSave } from '../api/useSave';
 import { addMonths, dateInputValue, dateText, endOfDay, today } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { FormDialog } from '../ui/FormDialog';
+import { LastDayInput } from './LastDayInput';
 import { useFieldErrors } from './useFieldErrors';
 
 export function ExtendUpdatesForm({ license, onClose }: { license: License; onClose: () => void }) {
@@ -35,10 +35,10 @@ export function ExtendUpdatesForm({ license, onClose }: { license: License; onCl
       onSubmit={form.onSubmit((values) => save.mutate(values))}
       onClose={onClose}
     >
-      <TextInput
+      <LastDayInput
         label="Updates until"
-        description={`Now ${until ? dateText(until, UTC) : 'forever'}. Builds released after this day, in UTC, are refused if they state their release date.`}
-        type="date"
+        description={`Now ${until ? dateText(until, UTC) : 'forever'}. Builds released after this day are refused if they state their release date.`}
+        zone={UTC}
         data-autofocus
         {...form.getInputProps('updates_until')}
       />

@@ -1,5 +1,5 @@
 // A license's late period and its end of updates.
-import { NumberInput, TextInput } from '@mantine/core';
+import { NumberInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { api, body } from '../api/client';
 import type { License } from '../api/queries';
@@ -8,6 +8,7 @@ import { useDraft } from '../drafts';
 import { DAY, dateInputValue, endOfDay, inUnits, toSeconds } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { FormDialog } from '../ui/FormDialog';
+import { LastDayInput } from './LastDayInput';
 import { useConflict } from './useConflict';
 import { useFieldErrors } from './useFieldErrors';
 
@@ -36,10 +37,10 @@ export function DateInputs({
         allowNegative={false}
         {...form.getInputProps('late_days')}
       />
-      <TextInput
+      <LastDayInput
         label="Updates until"
-        description={`Builds released after this day, in UTC, are refused if they state their release date. Leave empty ${daysOfPlan ? `for the plan's ${daysOfPlan} days` : 'to allow all'}.`}
-        type="date"
+        description={`Builds released after this day are refused if they state their release date. Leave empty ${daysOfPlan ? `for the plan's ${daysOfPlan} days` : 'to allow all'}.`}
+        zone={UTC}
         {...form.getInputProps('updates_until')}
       />
     </>

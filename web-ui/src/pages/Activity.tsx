@@ -1,6 +1,6 @@
 // The audit log, newest first.
 
-import { Button, SegmentedControl, Select, TextInput } from '@mantine/core';
+import { Button, SegmentedControl, Select } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { AboutSelect } from '../activity/AboutSelect';
@@ -13,7 +13,8 @@ import { changesLine } from '../format/changes';
 import { sheetTime } from '../format/csv';
 import { quantity } from '../format/refusal';
 import { dateInputValue, endOfDay, startOfDay } from '../format/time';
-import { UTC } from '../format/timeZone';
+import { readerZone } from '../format/timeZone';
+import { DayInput } from '../forms/LastDayInput';
 import { ShortId } from '../ui/CopyIcon';
 import { ExportButton } from '../ui/ExportButton';
 import { PageLayout, Panel } from '../ui/PageLayout';
@@ -30,6 +31,11 @@ const KINDS = [
   { value: 'ended', label: 'Ended' },
 ] as const;
 
+const PERIOD = [
+  ['from', 'From', startOfDay],
+  ['to', 'Until', endOfDay],
+] as const;
+
 export function Page() {
   // The URL also names the open dialog, which is not a filter.
   const { event, actor, about: subject, from, to } = useSearch({ from: '/activity' });
@@ -40,6 +46,7 @@ export function Page() {
   const filter: AuditFilter = { event, ...search };
   const query = useInfiniteQuery({ ...queries.audit(filter), refetchInterval: 5000 });
   const cluster = useQuery(queries.cluster);
+  const zone = readerZone();
   const narrowed = Object.values(search).some(Boolean);
   return (
     <PageLayout
@@ -96,24 +103,18 @@ export function Page() {
           <>
             <Who value={search.actor} onChange={(actor) => go({ actor })} />
             <AboutSelect value={search.about} onChange={(about) => go({ about })} />
-            <TextInput
-              size="xs"
-              type="date"
-              aria-label="From"
-              leftSection="From"
-              leftSectionWidth={46}
-              value={dateInputValue(search.from, UTC)}
-              onChange={({ currentTarget: { value } }) => go({ from: value ? startOfDay(value, UTC) : undefined })}
-            />
-            <TextInput
-              size="xs"
-              type="date"
-              aria-label="Until"
-              leftSection="Until"
-              leftSectionWidth={46}
-              value={dateInputValue(search.to, UTC)}
-              onChange={({ currentTarget: { value } }) => go({ to: value ? endOfDay(value, UTC) : undefined })}
-            />
+            {PERIOD.map(([edge, label, timeOf]) => (
+              <DayInput
+                key={edge}
+                size="xs"
+                aria-label={`${label} (${zone})`}
+                leftSection={label}
+                leftSectionWidth={46}
+                value={dateInputValue(search[edge], zone)}
+                onChange={({ currentTarget: { value } }) => go({ [edge]: timeOf(value, zone) || undefined })}
+              />
+            ))}
+            <span className="dim small">{zone}</span>
             {narrowed && (
               <Button
                 variant="subtle"
@@ -167,7 +168,9 @@ export function Page() {
             { label: 'Reason', wrap: true, cell: (record) => recordReason(record) ?? null },
             { label: 'Record', wide: true, align: 'right', cell: ({ index }) => index },
           ]}
-          empty={<EmptyState title="No matching activity" />}
+          empty={
+            <EmptyState title={from && to && from > to ? 'The period ends before it begins' : 'No matching activity'} />
+          }
         />
       </Panel>
     </PageLayout>

@@ -4,9 +4,10 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../api/client';
 import { type Cluster, type NodeFacts, queries } from '../api/queries';
+import { useCluster } from '../api/useCluster';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
-import { clusterHealth, isCertified, isFormerLeader, nodeName } from '../format/cluster';
+import { clusterHealth, hasNoLeader, isCertified, nodeName } from '../format/cluster';
 import { quantity } from '../format/refusal';
 import { sizeText } from '../format/size';
 import { dateText, dateTimeText, withReadableTimes } from '../format/time';
@@ -28,7 +29,7 @@ import { PublicNames } from './cluster/PublicNames';
 import { Upgrade } from './cluster/Upgrade';
 
 export function Page() {
-  const cluster = useQuery(queries.cluster);
+  const cluster = useCluster();
   const { dialog, open, close } = useDialog<'join'>();
   const mayChange = usePermissions().administer;
   return (
@@ -69,7 +70,7 @@ export function Page() {
                 <FactList
                   wide={['Queue']}
                   facts={{
-                    Leader: view.leader == null || isFormerLeader(view) ? 'none' : nodeName(view, view.leader),
+                    Leader: view.leader == null || hasNoLeader(view) ? 'none' : nodeName(view, view.leader),
                     Epoch: view.epoch,
                     Term: view.term.toLocaleString('en'),
                     'Last log entry': view.last_log.toLocaleString('en'),
@@ -92,7 +93,7 @@ export function Page() {
           );
         }}
       </QueryResult>
-      {dialog === 'join' && cluster.data && <AddNode peer={peerOf(cluster.data)} onClose={close} />}
+      {dialog === 'join' && cluster.last && <AddNode peer={peerOf(cluster.last)} onClose={close} />}
     </PageLayout>
   );
 }
@@ -107,9 +108,9 @@ function Nodes({ view, mayChange }: { view: Cluster; mayChange: boolean }) {
   const { dialog, open, close } = useDialog<`${'lead' | 'remove'}:${number}`>();
   const asked = (name: 'lead' | 'remove') => view.nodes.find(({ id }) => dialog === `${name}:${id}`);
   const [led, removed] = [asked('lead'), asked('remove')];
-  const alone = isFormerLeader(view);
+  const alone = hasNoLeader(view);
   const role = ({ id, role, replaces }: Node) => (
-    <Status tone={role === 'voter' || (role === 'leader' && !alone) ? 'good' : 'quiet'}>
+    <Status tone={!alone && (role === 'voter' || role === 'leader') ? 'good' : 'quiet'}>
       {role === 'leader' && alone ? 'former leader' : role}
       {replaces != null && `, replaces ${replaces}`}
       {id === view.node && ' (this page)'}

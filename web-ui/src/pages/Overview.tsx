@@ -6,6 +6,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { billing } from '../api/billing';
 import { type Cluster, queries, type Summary } from '../api/queries';
+import { useCluster } from '../api/useCluster';
 import { MoneyReceived } from '../billing/MoneyReceived';
 import { clusterHealth } from '../format/cluster';
 import { useBranding } from '../shell/branding';
@@ -22,7 +23,7 @@ import { NeedsAttention } from './overview/NeedsAttention';
 
 export function Page() {
   const summary = useQuery(queries.summary);
-  const cluster = useQuery(queries.cluster).data;
+  const { data: cluster, last } = useCluster();
   // Poll rarely, because the server reads the whole history of sales for this call.
   const sales = useQuery({
     ...billing.statistics,
@@ -43,7 +44,7 @@ export function Page() {
             </div>
             <InUse all={summary.all} />
             <Checklist summary={summary} />
-            {hasLicenses && <Lists summary={summary} isSite={cluster?.site} />}
+            {hasLicenses && <Lists summary={summary} isSite={last?.site} />}
           </>
         )}
       </QueryResult>

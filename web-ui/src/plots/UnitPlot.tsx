@@ -3,6 +3,7 @@ import type { Schemas } from '../api/client';
 import { dateText } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { Table } from '../ui/Table';
+import { shortDay } from './Bars';
 import { Grid, Plot } from './Plot';
 import { labelCount, ticks, topOf } from './scale';
 
@@ -10,7 +11,6 @@ const HEIGHT = 200;
 const TOP = 10;
 const BOTTOM = 26;
 
-const short = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' });
 const decimal = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 
 export function UnitPlot({ usage: { unit, days, peak, amount } }: { usage: Schemas['UsageOfUnit'] }) {
@@ -62,7 +62,7 @@ export function UnitPlot({ usage: { unit, days, peak, amount } }: { usage: Schem
                   {day.amount != null && <path className="capacity" d={`M${x} ${y(day.amount)}h${step}`} />}
                   {place % every === 0 && x < width - 36 && (
                     <text x={x + step * 0.1} y={HEIGHT - 8}>
-                      {short.format(new Date(day.day))}
+                      {shortDay(day.day)}
                     </text>
                   )}
                 </g>

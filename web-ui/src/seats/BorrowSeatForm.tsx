@@ -1,46 +1,67 @@
 // Borrows a seat with a computer's request, and downloads its token file.
 import { SimpleGrid, Text, Textarea, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
+import { useDebouncedValue } from '@mantine/hooks';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../api/client';
 import type { License } from '../api/queries';
+import { sharing } from '../api/sharing';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { quantity } from '../format/refusal';
-import { dateInputValue, dateTimeText, endOfDay, today } from '../format/time';
-import { UTC } from '../format/timeZone';
+import { dateInputValue, dateTimeText, endOfDay } from '../format/time';
+import { readerZone } from '../format/timeZone';
 import { countsProblem, parseCounts } from '../format/units';
+import { LastDayInput } from '../forms/LastDayInput';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { download } from '../ui/download';
 import { FormDialog } from '../ui/FormDialog';
 
-/** The latest end of a loan that begins now. */
-function latestEnd({ borrow_days, expires_at }: License): string {
-  const end = new Date(Date.now() + (borrow_days ?? 0) * 86_400_000).toISOString();
-  return expires_at && expires_at < end ? expires_at : end;
+type Values = { [name in 'request' | 'until' | 'email' | 'use' | 'system_user' | 'project']: string };
+
+const toFacts = ({ request, use, system_user, project }: Values) => ({
+  request: request || undefined,
+  use: use ? parseCounts(use) : undefined,
+  system_user: system_user || undefined,
+  project: project || undefined,
+});
+
+/** The longest loan that the license and its rules allow for what was entered so far, and when it would end. */
+function useLongestLoan({ id, rules, borrow_days, expires_at }: License, values: Values) {
+  const [now] = useState(Date.now);
+  const [facts] = useDebouncedValue(JSON.stringify({ ...toFacts(values), user: values.email || undefined }), 300);
+  const test = useQuery({
+    ...sharing.test(id, JSON.parse(facts)),
+    enabled: Boolean(rules),
+    placeholderData: keepPreviousData,
+  });
+  const days = test.data?.borrow_days ?? borrow_days ?? 0;
+  const end = new Date(now + days * 86_400_000).toISOString();
+  return { days, latest: expires_at && expires_at < end ? expires_at : end };
 }
 
 export function BorrowSeatForm({ license, onClose }: { license: License; onClose: () => void }) {
-  const [latest] = useState(() => latestEnd(license));
-  const lastDay = dateInputValue(latest, UTC);
   const isNamed = license.plan.holder === 'named_user';
   const [unit] = Object.keys(license.units ?? {});
-  const form = useForm({
-    initialValues: { request: '', until: lastDay, email: '', use: '', system_user: '', project: '' },
-    validate: { until: (date) => (date ? null : 'Choose a date.'), use: countsProblem },
+  const form = useForm<Values>({
+    initialValues: { request: '', until: '', email: '', use: '', system_user: '', project: '' },
+    validate: { request: (text) => (text.trim() ? null : 'Paste the request.'), use: countsProblem },
   });
+  const { days, latest } = useLongestLoan(license, form.values);
+  const zone = readerZone();
+  const lastDay = dateInputValue(latest, zone);
+  const day = form.values.until || lastDay;
   useDraft(form);
   const save = useSave({
-    send: ({ request, until, email, use, system_user, project }: typeof form.values, header) =>
+    send: (values: Values, header) =>
       api.POST('/api/v1/licenses/{id}/borrow', {
         params: { path: { id: license.id }, header },
         body: {
-          request,
-          until: until === lastDay ? latest : endOfDay(until, UTC),
-          email: email || undefined,
-          use: use ? parseCounts(use) : undefined,
-          system_user: system_user || undefined,
-          project: project || undefined,
+          ...toFacts(values),
+          request: values.request,
+          until: day === lastDay ? latest : endOfDay(day, zone),
+          email: values.email || undefined,
         },
       }),
     successMessage: ({ until }) => `The seat is borrowed until ${dateTimeText(until)}.`,
@@ -49,14 +70,11 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
       onClose();
     },
   });
-  const error = useFieldErrors(form, save.error, {
-    request: {},
-    until: {},
-    email: {},
-    use: {},
-    system_user: {},
-    project: {},
-  });
+  const error = useFieldErrors(
+    form,
+    save.error,
+    Object.fromEntries(Object.keys(form.values).map((name) => [name, {}])),
+  );
   return (
     <FormDialog
       title="Borrow a seat"
@@ -98,13 +116,15 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
           <TextInput label="Project" description="For rules and chargeback" {...form.getInputProps('project')} />
         </SimpleGrid>
       )}
-      <TextInput
-        label="Last day"
-        description={`At most ${quantity(license.borrow_days ?? 0, 'day')}, until ${dateTimeText(latest)}.`}
-        type="date"
-        min={today(UTC)}
-        max={lastDay}
+      <LastDayInput
+        description={
+          days > 0
+            ? `At most ${quantity(days, 'day')}, until ${dateTimeText(latest)}.`
+            : 'The rules allow this request no loan.'
+        }
+        zone={zone}
         {...form.getInputProps('until')}
+        value={day}
       />
       <Text size="sm" c="dimmed">
         Copy the downloaded file to the computer and import it there. Nobody else can use the seat until the loan ends

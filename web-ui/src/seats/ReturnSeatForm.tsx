@@ -1,17 +1,27 @@
 // Frees a borrowed seat with the code of its computer.
 import { TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
-import { api } from '../api/client';
+import { api, type Schemas } from '../api/client';
 import { useSave } from '../api/useSave';
+import { dateTimeText } from '../format/time';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { FormDialog } from '../ui/FormDialog';
+
+/** The loan of the codes, if none of them ended one. */
+const usedBefore = ({ sessions, already_ended = [] }: Schemas['Returned']) =>
+  already_ended.length === sessions.length && already_ended.at(-1);
 
 export function ReturnSeatForm({ onClose }: { onClose: () => void }) {
   const form = useForm({ initialValues: { return_code: '' } });
   const save = useSave({
     send: (body: typeof form.values) => api.POST('/api/v1/licenses/return', { body }),
-    successMessage: () => 'The seat was returned.',
-    onDone: onClose,
+    successMessage: (returned) => (usedBefore(returned) ? '' : 'The seat was returned.'),
+    onDone: (returned) => {
+      const loan = usedBefore(returned);
+      if (!loan) return onClose();
+      const how = loan.returned ? 'was already returned' : 'had already ended';
+      form.setFieldError('return_code', `This loan ${how} on ${dateTimeText(loan.ended_at)}. No seat was freed.`);
+    },
   });
   const error = useFieldErrors(form, save.error, { return_code: {} });
   return (

@@ -1,5 +1,5 @@
 // Adds or changes one rule.
-import { MultiSelect, NumberInput, Select, SimpleGrid, Text } from '@mantine/core';
+import { Button, MultiSelect, NumberInput, Select, SimpleGrid, Text } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { useQuery } from '@tanstack/react-query';
 import type { License } from '../api/queries';
@@ -9,9 +9,10 @@ import { EFFECTS, effectText, PER } from '../format/rules';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
+import { useDialog } from '../ui/useDialog';
 import { MatchInputs, matchFields, toLists, toMatch } from './MatchInputs';
 import { RulesPreview } from './RulesPreview';
-import { useOpenedRules, useSaveRules } from './useSaveRules';
+import { useRulesDialog } from './useSaveRules';
 
 /** The numeric field of each effect that has one, with its label. */
 const NUMBERS: { [effect in Rule['effect']]?: { member: 'count' | 'priority' | 'days'; label: string } } = {
@@ -42,10 +43,17 @@ function toRule(values: ReturnType<typeof toValues>): Rule {
   };
 }
 
-/** `place` is the rule's index. An index equal to the length of the list adds a new rule. */
-export function RuleForm(props: { license: License; rules: Rules; place: number; onClose: () => void }) {
-  const { license, place, onClose } = props;
-  const base = useOpenedRules(props.rules);
+/** `place` is the rule's index. Without it, a rule is added. */
+export function RuleForm(props: { license: License; rules: Rules; place?: number; onClose: () => void }) {
+  const { license, onClose } = props;
+  const { base, save, note } = useRulesDialog(
+    license.id,
+    props.rules,
+    onClose,
+    ({ rules }) => rules[props.place ?? -1],
+  );
+  const place = props.place ?? base.rules.length;
+  const { open } = useDialog<'group:new'>();
   const old = base.rules[place];
   const units = Object.keys(license.units ?? {});
   const features = Object.keys(useQuery(sharing.units(license.id)).data?.counted_features ?? {});
@@ -54,7 +62,6 @@ export function RuleForm(props: { license: License; rules: Rules; place: number;
     validate: { number: (number, { effect }) => (NUMBERS[effect] && number === '' ? 'Enter a number.' : null) },
   });
   useDraft(form);
-  const save = useSaveRules(license.id, base, onClose);
   const [field, number] = [`rules[${place}]`, { input: 'number' }];
   const error = useFieldErrors(form, save.error, {
     [`${field}.unit`]: { input: 'unit' },
@@ -74,6 +81,14 @@ export function RuleForm(props: { license: License; rules: Rules; place: number;
       submit={old ? 'Save' : 'Add the rule'}
       busy={save.isPending}
       error={error}
+      note={note}
+      extra={
+        base.groups.length === 0 && (
+          <Button variant="subtle" mr="auto" onClick={() => open('group:new')}>
+            Add a group first
+          </Button>
+        )
+      }
       onSubmit={form.onSubmit(() => save.mutate(change))}
       onClose={onClose}
     >
@@ -104,7 +119,7 @@ export function RuleForm(props: { license: License; rules: Rules; place: number;
         )}
       </SimpleGrid>
       <Text size="sm">
-        It matches a request with any of these values, or everyone if you enter none. Press Enter after each value. One{' '}
+        It matches a request with any of these values, or everyone if you enter none. Press Enter between values. One{' '}
         <code>*</code> in a name stands for any characters.
       </Text>
       {base.groups.length > 0 && (

@@ -10,7 +10,7 @@ import { readText } from '../format/textFile';
 import { EncodingSelect } from '../ui/EncodingSelect';
 import { FormDialog } from '../ui/FormDialog';
 import { RulesPreview } from './RulesPreview';
-import { useOpenedRules, useSaveRules } from './useSaveRules';
+import { useRulesDialog } from './useSaveRules';
 
 /** A larger file is truncated to this size, which is enough for the server to report its size limit. */
 const BYTES_MAX = 530_000;
@@ -21,8 +21,7 @@ const RESULTS = { left_out: 'is left out', differs: 'may decide differently', no
 type Choices = { file: File; encoding?: string; seats_feature?: string };
 
 export function RuleImport({ license, rules, onClose }: { license: string; rules: Rules; onClose: () => void }) {
-  const base = useOpenedRules(rules);
-  const save = useSaveRules(license, base, onClose);
+  const { base, save, note } = useRulesDialog(license, rules, onClose);
   const [isPartial, setPartial] = useState(false);
   const [problem, setProblem] = useState<string>();
   const [features, setFeatures] = useState<string[]>([]);
@@ -57,6 +56,7 @@ export function RuleImport({ license, rules, onClose }: { license: string; rules
       submit="Replace the rules"
       busy={save.isPending || read.isPending}
       error={read.error ?? save.error}
+      note={note}
       onSubmit={submit}
       onClose={onClose}
     >

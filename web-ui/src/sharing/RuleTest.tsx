@@ -1,11 +1,11 @@
 // Shows which rules a request would match.
 import { Button, List, SimpleGrid, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
-import { useQuery } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { api, body, type Schemas } from '../api/client';
+import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
-import type { Rules } from '../api/sharing';
+import { type Rules, sharing } from '../api/sharing';
 import { effectText } from '../format/rules';
 import { countsProblem, countsText, parseCounts } from '../format/units';
 import { Callout } from '../ui/Callout';
@@ -38,19 +38,16 @@ export function RuleTest({ license, rules }: { license: License; rules: Rules })
     validate: { use: countsProblem },
   });
   const [request, setRequest] = useState<Schemas['RuleTestRequest']>();
-  const query = useQuery({
-    queryKey: ['rule-test', license.id, rules.version, request],
-    queryFn: () =>
-      body(api.POST('/api/v1/licenses/{id}/rules/test', { params: { path: { id: license.id } }, body: request ?? {} })),
-    enabled: request !== undefined,
-  });
+  const query = useQuery({ ...sharing.test(license.id, request ?? {}, rules.version), enabled: request !== undefined });
+  const client = useQueryClient();
+  const submit = async (values: Values) => {
+    // The result names rules by their places, and another person may have changed them.
+    await client.invalidateQueries(sharing.rules(license.id));
+    setRequest(toRequest(values));
+  };
   const [unit] = Object.keys(license.units ?? {});
   return (
-    <form
-      className="inside rule-test"
-      aria-label="Try a request"
-      onSubmit={form.onSubmit((values) => setRequest(toRequest(values)))}
-    >
+    <form className="inside rule-test" aria-label="Try a request" onSubmit={form.onSubmit(submit)}>
       <b>Try a request</b>
       <SimpleGrid cols={{ base: 1, xs: 2, md: 4 }} spacing="xs" style={{ alignItems: 'end' }}>
         {Object.entries(INPUTS)
@@ -77,7 +74,7 @@ export function RuleTest({ license, rules }: { license: License; rules: Rules })
 
 function Result({ result, rules }: { result: Schemas['RuleTestResult']; rules: Rules }) {
   const { allowed, problem, priority, units, met } = result;
-  const title = `Allowed: it takes ${countsText(units) || 'a seat'}, and has priority ${priority}`;
+  const title = `The rules allow it: it needs ${countsText(units) || 'a seat'}, and has priority ${priority}`;
   return (
     <Callout tone={allowed ? undefined : 'bad'} title={allowed ? title : `Refused: ${problem}`}>
       {met.length === 0 && 'It meets no rule.'}
@@ -92,6 +89,7 @@ function Result({ result, rules }: { result: Schemas['RuleTestResult']; rules: R
           );
         })}
       </List>
+      {allowed && 'This test ignores what is in use. The request can still be refused, or have to wait.'}
     </Callout>
   );
 }

@@ -7,6 +7,7 @@ import { type Rule, type RuleGroup, type RuleMatch, type Rules as Saved, sharing
 import { usePermissions } from '../auth/login';
 import { effectText, matchLines, moved } from '../format/rules';
 import { durationText } from '../format/time';
+import { withCode } from '../ui/Callout';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { FormDialog } from '../ui/FormDialog';
 import { Panel } from '../ui/PageLayout';
@@ -19,7 +20,7 @@ import { RuleImport } from './RuleImport';
 import { RulesPreview } from './RulesPreview';
 import { RuleTest } from './RuleTest';
 import { GroupForm, SettingsForm } from './ruleSettings';
-import { useOpenedRules, useSaveRules } from './useSaveRules';
+import { useRulesDialog, useSaveRules } from './useSaveRules';
 
 type List = 'rule' | 'group';
 type Dialog = 'patience' | 'import-rules' | `${List}:${number | 'new'}` | `${`remove-${List}` | 'swap-rule'}:${number}`;
@@ -147,7 +148,7 @@ function Lists({ license, rules, mayEdit }: { license: License; rules: Saved; ma
       <div className="inside">
         {rules.warnings?.map(({ field, problem }) => (
           <Text key={field} size="sm" mb="xs">
-            {problem.replaceAll('`', '"')}.
+            {withCode(problem)}.
           </Text>
         ))}
         {save.error && <ErrorMessage error={save.error} />}
@@ -171,12 +172,14 @@ function Dialogs({ license, rules }: { license: License; rules: Saved }) {
   const { dialog, close } = useDialog<Dialog>();
   const [kind, which] = dialog?.split(':') ?? [];
   const { length } = kind?.endsWith('group') ? rules.groups : rules.rules;
-  const place = which === 'new' ? length : Number(which);
+  const place = Number(which);
   const props = { license: license.id, rules, onClose: close };
   if (kind === 'patience') return <SettingsForm {...props} />;
   if (kind === 'import-rules') return <RuleImport {...props} />;
+  if (dialog === 'rule:new') return <RuleForm {...props} license={license} />;
+  if (dialog === 'group:new') return <GroupForm {...props} />;
   // The URL can name a row that no longer exists.
-  if (which !== 'new' && !(Number.isInteger(place) && place >= 0 && place < length)) return null;
+  if (!(Number.isInteger(place) && place >= 0 && place < length)) return null;
   if (kind === 'rule') return <RuleForm {...props} license={license} place={place} />;
   if (kind === 'group') return <GroupForm {...props} place={place} />;
   if (kind === 'swap-rule') return <Swap {...props} place={place} />;
@@ -186,8 +189,9 @@ function Dialogs({ license, rules }: { license: License; rules: Saved }) {
 
 function Swap(props: { license: string; rules: Saved; place: number; onClose: () => void }) {
   const { place, onClose } = props;
-  const base = useOpenedRules(props.rules);
-  const save = useSaveRules(props.license, base, onClose);
+  const { base, save, note } = useRulesDialog(props.license, props.rules, onClose, ({ rules }) =>
+    rules.slice(place, place + 2),
+  );
   const change = { rules: moved(base.rules, place, place + 1) };
   return (
     <FormDialog
@@ -195,6 +199,7 @@ function Swap(props: { license: string; rules: Saved; place: number; onClose: ()
       submit="Swap"
       busy={save.isPending}
       error={save.error}
+      note={note}
       onSubmit={() => save.mutate(change)}
       onClose={onClose}
     >
@@ -206,8 +211,7 @@ function Swap(props: { license: string; rules: Saved; place: number; onClose: ()
 
 function Remove(props: { license: string; rules: Saved; list: List; place: number; onClose: () => void }) {
   const { list, place, onClose } = props;
-  const base = useOpenedRules(props.rules);
-  const save = useSaveRules(props.license, base, onClose);
+  const { base, save, note } = useRulesDialog(props.license, props.rules, onClose, (all) => all[`${list}s`][place]);
   const rule = list === 'rule' && base.rules[place];
   const change = rule ? { rules: base.rules.toSpliced(place, 1) } : { groups: base.groups.toSpliced(place, 1) };
   return (
@@ -217,6 +221,7 @@ function Remove(props: { license: string; rules: Saved; list: List; place: numbe
       danger
       busy={save.isPending}
       error={save.error}
+      note={note}
       onSubmit={() => save.mutate(change)}
       onClose={onClose}
     >

@@ -3,7 +3,7 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { api, body } from '../api/client';
 import type { Rules } from '../api/sharing';
-import { Callout } from '../ui/Callout';
+import { Callout, withCode } from '../ui/Callout';
 
 type Change = Partial<Pick<Rules, 'groups' | 'rules' | 'combine'>>;
 
@@ -22,18 +22,13 @@ export function RulesPreview(props: { license: string; base: Rules; change: Chan
   if (!data) return null;
   const dropped = props.isNamed ? [] : data.dropped;
   const warnings = data.warnings.filter(({ problem }) => !base.warnings?.some((old) => old.problem === problem));
-  const lines = [
-    ...dropped,
-    ...data.admitted,
-    ...data.denied,
-    ...warnings.map(({ problem }) => `${problem.replaceAll('`', '"')}.`),
-  ];
+  const lines = [...dropped, ...data.admitted, ...data.denied, ...warnings.map(({ problem }) => `${problem}.`)];
   if (lines.length === 0) return null;
   return (
     <Callout tone={lines.length > data.admitted.length ? 'warn' : undefined} title="What follows">
       {[...new Set(lines)].map((line) => (
         <div key={line} style={{ overflowWrap: 'anywhere' }}>
-          {line}
+          {withCode(line)}
         </div>
       ))}
     </Callout>

@@ -9,7 +9,7 @@ import { Units } from './Units';
 export function Sharing({ license }: { license: License }) {
   // The queue and the rules show the names of team members, so plain members do not see them.
   const seesNames = useAccount()?.role !== 'member';
-  const isAddingRule = useDialog().dialog === 'rule:new';
+  const isAddingRule = /^(rule|group):new$/.test(useDialog().dialog ?? '');
   const isShared = Boolean(license.units || license.rules);
   return (
     <>

@@ -7,7 +7,7 @@ import { useFieldErrors } from '../forms/useFieldErrors';
 import { FormDialog } from '../ui/FormDialog';
 import { MatchInputs, matchFields, toLists, toMatch } from './MatchInputs';
 import { RulesPreview } from './RulesPreview';
-import { useOpenedRules, useSaveRules } from './useSaveRules';
+import { useRulesDialog } from './useSaveRules';
 
 interface Props {
   license: string;
@@ -15,16 +15,16 @@ interface Props {
   onClose: () => void;
 }
 
-/** `place` is the group's index. An index equal to the length of the list adds a new group. */
-export function GroupForm({ license, rules, place, onClose }: Props & { place: number }) {
-  const base = useOpenedRules(rules);
+/** `place` is the group's index. Without it, a group is added. */
+export function GroupForm({ license, rules, place: edited, onClose }: Props & { place?: number }) {
+  const { base, save, note } = useRulesDialog(license, rules, onClose, ({ groups }) => groups[edited ?? -1]);
+  const place = edited ?? base.groups.length;
   const old = base.groups[place];
   const form = useForm({
     initialValues: { name: old?.name ?? '', ...toLists(old?.members) },
     validate: { name: (name) => (name.trim() ? null : 'Enter a name.') },
   });
   useDraft(form);
-  const save = useSaveRules(license, base, onClose);
   const field = `groups[${place}]`;
   const group = { name: form.values.name, members: toMatch(form.values) };
   const change = { groups: base.groups.toSpliced(place, 1, group) };
@@ -33,6 +33,7 @@ export function GroupForm({ license, rules, place, onClose }: Props & { place: n
       title={old ? `Group ${old.name}` : 'New group'}
       submit={old ? 'Save' : 'Add the group'}
       busy={save.isPending}
+      note={note}
       error={useFieldErrors(form, save.error, {
         [`${field}.name`]: { input: 'name' },
         ...matchFields(`${field}.members`),
@@ -53,8 +54,10 @@ export function GroupForm({ license, rules, place, onClose }: Props & { place: n
 
 const MINUTE = 60;
 
+const settingsOf = (rules: Rules) => [rules.patience_seconds, rules.combine, rules.show_names];
+
 export function SettingsForm({ license, rules, onClose }: Props) {
-  const base = useOpenedRules(rules);
+  const { base, save, note } = useRulesDialog(license, rules, onClose, settingsOf);
   const form = useForm({
     initialValues: {
       minutes: (base.patience_seconds / MINUTE) as number | '',
@@ -63,12 +66,12 @@ export function SettingsForm({ license, rules, onClose }: Props) {
     },
     validate: { minutes: (minutes) => (minutes === '' ? 'Enter the minutes.' : null) },
   });
-  const save = useSaveRules(license, base, onClose);
   return (
     <FormDialog
       title="Settings of the rules"
       submit="Save"
       busy={save.isPending}
+      note={note}
       error={useFieldErrors(form, save.error, { patience_seconds: { input: 'minutes' } })}
       onSubmit={form.onSubmit(({ minutes, ...switches }) =>
         save.mutate({ patience_seconds: Math.round(Number(minutes) * MINUTE), ...switches }),

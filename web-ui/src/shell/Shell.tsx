@@ -13,13 +13,14 @@ import {
 import { useDisclosure } from '@mantine/hooks';
 import { IconBook, IconMoon, IconSearch, IconSun } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
-import { Link, Outlet, useLocation, useNavigate } from '@tanstack/react-router';
+import { CatchBoundary, Link, Outlet, useLocation, useNavigate } from '@tanstack/react-router';
 import { lazy, Suspense, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react';
-import { Problem, UNREACHABLE } from '../api/client';
+import { reloadIfServed } from '../api/client';
 import { queries } from '../api/queries';
+import { useCluster } from '../api/useCluster';
 import { type Account, useZoneAtSignIn } from '../auth/login';
 import { BASE_PATH } from '../basePath';
-import { clusterHealth, isImpaired } from '../format/cluster';
+import { clusterHealth, hasNoLeader, isImpaired } from '../format/cluster';
 import { GrantWarning } from '../sites/GrantWarning';
 import { Callout } from '../ui/Callout';
 import { Status } from '../ui/Status';
@@ -129,9 +130,11 @@ export function Shell({ account }: { account: Account }) {
         <Toasts />
       </Suspense>
       {searching !== 'never' && (
-        <Suspense>
-          <Search open={searching === 'open'} onClose={() => setSearching('closed')} />
-        </Suspense>
+        <CatchBoundary getResetKey={() => searching} errorComponent={() => null} onCatch={reloadIfServed}>
+          <Suspense>
+            <Search open={searching === 'open'} onClose={() => setSearching('closed')} />
+          </Suspense>
+        </CatchBoundary>
       )}
     </AppShell>
   );
@@ -165,10 +168,8 @@ function Support() {
 }
 
 function Health() {
-  const { data, error } = useQuery(queries.cluster);
-  const unknown = error instanceof Problem && !error.isTemporary;
-  const health =
-    error && !unknown ? { tone: 'bad' as const, sentence: 'No response' } : data ? clusterHealth(data) : null;
+  const { data, isSilent } = useCluster();
+  const health = isSilent ? { tone: 'bad' as const, sentence: 'No response' } : data && clusterHealth(data);
   return (
     <Text size="xs" c="dimmed" component="div">
       {health && <Status tone={health.tone}>{health.sentence}</Status>}
@@ -179,10 +180,10 @@ function Health() {
 
 /** Offers the same page on the other nodes when this one stops responding. */
 function OtherNodes({ path }: { path: string }) {
-  const { data, error } = useQuery(queries.cluster);
+  const { last: data, isSilent } = useCluster();
   const own = data?.nodes.find(({ id }) => id === data.node);
   const others = data?.nodes.filter(({ api_url, role }) => role !== 'admitted' && api_url !== own?.api_url) ?? [];
-  if (error !== UNREACHABLE || others.length === 0) return null;
+  if (!isSilent || others.length === 0) return null;
   return (
     <Box mb="md">
       <Callout tone="warn" title={`${own?.name ?? 'This node'} does not respond`}>
@@ -199,13 +200,13 @@ function OtherNodes({ path }: { path: string }) {
   );
 }
 
-/** On phones, where the navigation is hidden, pages start with what is wrong with the cluster. */
+/** Pages start with an outage. On phones, where the navigation is hidden, they start with any fault of the cluster. */
 function ClusterWarning() {
-  const { data } = useQuery(queries.cluster);
+  const { data } = useCluster();
   if (!data || !isImpaired(data)) return null;
   const { tone, sentence, more } = clusterHealth(data);
   return (
-    <Box hiddenFrom="sm" mb="md">
+    <Box hiddenFrom={hasNoLeader(data) ? undefined : 'sm'} mb="md">
       <Callout tone={tone === 'bad' ? 'bad' : 'warn'} title={sentence} alert>
         <div>
           {more} <Link to="/cluster">Show nodes</Link>

@@ -11,6 +11,7 @@ import { quantity } from '../format/refusal';
 import { isUnlimited, seatNumber } from '../format/seats';
 import { endOfDay, startOfDay } from '../format/time';
 import { UTC } from '../format/timeZone';
+import { PeriodInputs, periodError } from '../forms/PeriodInputs';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { useNameSearch } from '../sharing/useUnitSearch';
 import { FormDialog } from '../ui/FormDialog';
@@ -82,9 +83,15 @@ export function PoolForm(props: {
     initialValues: {
       name: '',
       seats: (isUnlimited(free) ? free : Math.max(0, free - license.terms.overage_max)) as number | '',
-      units: Object.values(spare),
+      units: Object.values(spare) as (number | '')[],
     },
-    validate: { name: (name) => (name.trim() ? null : 'Enter a name.') },
+    validate: ({ name, seats, units }) => ({
+      name: !name.trim() && 'Enter a name.',
+      seats: seats === '' && 'Enter the number of seats.',
+      ...Object.fromEntries(
+        units.map((amount, place) => [`units.${place}`, amount === '' && 'Enter an amount, or 0.']),
+      ),
+    }),
   });
   useDraft(form);
   const { shown, search } = useNameSearch(Object.keys(spare));
@@ -172,26 +179,15 @@ export function UsageReport({ grant, onClose }: { grant: Schemas['SiteGrant']; o
       onClose={onClose}
     >
       <SimpleGrid cols={2}>
-        <TextInput
-          label="First day"
-          description="If empty, the report has 90 days."
-          type="date"
-          value={days.first}
-          onChange={(event) => setDays({ ...days, first: event.currentTarget.value })}
-        />
-        <TextInput
-          label="Last day"
-          description="If empty, it ends now."
-          type="date"
-          value={days.last}
-          onChange={(event) => setDays({ ...days, last: event.currentTarget.value })}
-        />
+        <PeriodInputs days={days} onChange={setDays} error={report.error} />
       </SimpleGrid>
-      <QueryResult query={report}>{({ usage }) => <UsageTotals usage={usage} grant={grant} />}</QueryResult>
+      {!periodError(report.error) && (
+        <QueryResult query={report}>{({ usage }) => <UsageTotals usage={usage} grant={grant} />}</QueryResult>
+      )}
       <Text size="sm">
-        The file has the peak and the numbers of sessions and refusals for each hour, the units and activations of each
-        day, the totals of meters, and no names of pools, people or machines. <code>usher grant inspect</code> shows all
-        of it. Nothing is sent to the vendor.
+        By default, the report has the last 90 days. The file has the peak and the numbers of sessions and refusals for
+        each hour, the units and activations of each day, the totals of meters, and no names of pools, people or
+        machines. <code>usher grant inspect</code> shows all of it. Nothing is sent to the vendor.
       </Text>
     </FormDialog>
   );

@@ -1,5 +1,5 @@
 // The vendor's dialogs for sites.
-import { Checkbox, MultiSelect, Text, TextInput } from '@mantine/core';
+import { Checkbox, MultiSelect, Text } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
@@ -11,6 +11,7 @@ import { useSave } from '../api/useSave';
 import { licenseName } from '../format/license';
 import { dateText, endOfDay } from '../format/time';
 import { UTC } from '../format/timeZone';
+import { LastDayInput } from '../forms/LastDayInput';
 import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { FileChoice, saveGrant } from './files';
@@ -78,10 +79,9 @@ export function IssueForm({ onClose }: { onClose: () => void }) {
           onChange={(event) => setReplaces(event.currentTarget.checked)}
         />
       )}
-      <TextInput
-        label="Last day"
+      <LastDayInput
         description="If empty, a first grant lasts 90 days, and a renewal as long as the one before. A grant cannot be revoked."
-        type="date"
+        zone={UTC}
         value={lastDay}
         onChange={(event) => setLastDay(event.currentTarget.value)}
       />

@@ -1,7 +1,7 @@
 import { Anchor } from '@mantine/core';
 import { Problem, UNREACHABLE } from '../api/client';
 import { useAccount } from '../auth/login';
-import { Callout } from './Callout';
+import { Callout, withCode } from './Callout';
 import { ShortId } from './CopyIcon';
 
 export function ErrorMessage({ error, again }: { error: Error; again?: () => void }) {
@@ -29,12 +29,12 @@ export function ErrorMessage({ error, again }: { error: Error; again?: () => voi
         <ul>
           {problem.fields.map(({ field, problem }) => (
             <li key={field + problem}>
-              <b>{field}</b>: {problem}
+              <b>{field}</b>: {withCode(problem)}
             </li>
           ))}
         </ul>
       ) : (
-        <div>{(problem && DETAILS[problem.code]) ?? error.message}</div>
+        <div>{withCode((problem && DETAILS[problem.code]) ?? error.message)}</div>
       )}
       {(showsCode || again) && (
         <div className="row">

@@ -33,7 +33,8 @@ export function FormDialog(props: {
         noValidate
         onSubmit={(event) => {
           event.preventDefault();
-          props.onSubmit();
+          const days = event.currentTarget.querySelectorAll<HTMLInputElement>('[type=date]');
+          if ([...days].every((day) => day.reportValidity())) props.onSubmit();
         }}
       >
         <Stack gap="sm">
@@ -50,6 +51,9 @@ export function FormDialog(props: {
               data-danger={props.danger || undefined}
               loading={props.busy}
               disabled={props.waits}
+              // An input that loses the focus can move this button away from the pointer, so it keeps it until the click.
+              onMouseDown={(event) => event.preventDefault()}
+              onClick={(event) => event.detail > 0 && event.currentTarget.focus()}
             >
               {props.submit}
             </Button>

@@ -1,11 +1,12 @@
-import { Group, SegmentedControl, TextInput } from '@mantine/core';
+import { Group, SegmentedControl } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { type Chargeback, type StatisticParameters, statisticQuery } from '../api/analytics';
 import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
-import { endOfDay, isDate, startOfDay } from '../format/time';
+import { dateInputValue, endOfDay, startOfDay } from '../format/time';
 import { UTC } from '../format/timeZone';
+import { PeriodInputs, periodError } from '../forms/PeriodInputs';
 import { Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
 import { Status } from '../ui/Status';
@@ -30,8 +31,8 @@ export function ChargebackPanel({ license, asked: period }: { license: License; 
   const [days, setDays] = useState({ first: '', last: '' });
   const asked = {
     by,
-    from: isDate(days.first) ? startOfDay(days.first, UTC) : period.from,
-    to: isDate(days.last) ? endOfDay(days.last, UTC) : undefined,
+    from: days.first ? startOfDay(days.first, UTC) : period.from,
+    to: days.last ? endOfDay(days.last, UTC) : undefined,
   };
   const chargeback = useQuery(statisticQuery<Chargeback>(license.id, 'chargeback', asked));
   const isTouched = by !== 'project' || days.first !== '' || days.last !== '';
@@ -45,26 +46,25 @@ export function ChargebackPanel({ license, asked: period }: { license: License; 
         statistic="chargeback"
         asked={asked}
       />
-      <Group align="end" gap="sm" mb="sm">
+      <Group align="start" gap="sm" mb="sm">
         <SegmentedControl
+          mt={24}
           size="xs"
           aria-label="Group by"
           data={Object.entries(NAMES).map(([value, label]) => ({ value, label }))}
           value={by}
           onChange={(value) => setBy(value as Chargeback['by'])}
         />
-        {(['first', 'last'] as const).map((edge) => (
-          <TextInput
-            key={edge}
-            size="xs"
-            type="date"
-            label={edge === 'first' ? 'First day (UTC)' : 'Last day (UTC)'}
-            value={days[edge]}
-            onChange={(event) => setDays({ ...days, [edge]: event.currentTarget.value })}
-          />
-        ))}
+        <PeriodInputs
+          size="xs"
+          days={{ ...days, first: days.first || dateInputValue(period.from, UTC) }}
+          onChange={setDays}
+          error={chargeback.error}
+        />
       </Group>
-      <QueryResult query={chargeback}>{(data) => <Rows chargeback={data} />}</QueryResult>
+      {!periodError(chargeback.error) && (
+        <QueryResult query={chargeback}>{(data) => <Rows chargeback={data} />}</QueryResult>
+      )}
     </Panel>
   );
 }

@@ -5,20 +5,18 @@ import { gapsText } from '../../format/gaps';
 import { quantity } from '../../format/refusal';
 import { dateText } from '../../format/time';
 import { UTC } from '../../format/timeZone';
-import { BARS_HEIGHT, Bars } from '../../plots/Bars';
+import { BARS_HEIGHT, Bars, shortDay } from '../../plots/Bars';
 import { Plot } from '../../plots/Plot';
 import { Figure } from '../../ui/Figure';
 import { Panel } from '../../ui/PageLayout';
 import { Status } from '../../ui/Status';
 import { Table } from '../../ui/Table';
 
-const short = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', timeZone: 'UTC' });
-
 export function DailyPeaks({ summary: { all, counted_from, days, gaps } }: { summary: Summary }) {
   if (!days.some(({ peak }) => peak > 0)) return null;
   const bars = days.map(({ day, peak }) => ({
-    label: short.format(new Date(day)),
-    title: `${dateText(day, UTC)}: ${quantity(peak, 'seat')}`,
+    label: shortDay(day),
+    title: `${dateText(day, UTC)}: at most ${quantity(peak, 'seat')}`,
     value: peak,
   }));
   return (
@@ -31,7 +29,7 @@ export function DailyPeaks({ summary: { all, counted_from, days, gaps } }: { sum
       }
     >
       <div className="figures">
-        <Figure name="Today" about="Sum of all licenses">
+        <Figure name="Today" about="At most: each license's peak, added up">
           {all.peak_today.toLocaleString('en')}
         </Figure>
         <Figure name="Last 30 days" about={counted_from == null && 'Past hours are being counted'}>
@@ -42,7 +40,7 @@ export function DailyPeaks({ summary: { all, counted_from, days, gaps } }: { sum
       <Plot
         label={`Peak usage per day. The highest is ${quantity(all.peak_30_days, 'seat')}.`}
         height={BARS_HEIGHT}
-        legend={[{ of: 'peak', text: 'Peak seats in use' }]}
+        legend={[{ of: 'peak', text: 'Peak seats in use, summed over licenses' }]}
         table={() => (
           <Table
             label="Peak usage per day"

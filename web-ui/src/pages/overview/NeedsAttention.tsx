@@ -8,7 +8,9 @@ import type { Schemas } from '../../api/client';
 import type { Cluster, Summary } from '../../api/queries';
 import { grantQuery } from '../../api/sites';
 import { useCheckedOffers } from '../../billing/useCheckedOffers';
+import { withReadableTimes } from '../../format/time';
 import { useMailFailure } from '../../mail/MailWarning';
+import { withCode } from '../../ui/Callout';
 import { Panel } from '../../ui/PageLayout';
 import { Status } from '../../ui/Status';
 import { ofCluster, ofGrant, ofLicenses, ofOffers, ofSales, ofStripe, type Problem } from './problems';
@@ -77,7 +79,7 @@ function Row({ tone, title, detail, action, link }: Problem) {
     <li>
       <Status tone={tone}>
         <span>
-          <b>{title}</b> <span className="dim">{detail}</span>
+          <b>{title}</b> <span className="dim">{detail && withCode(withReadableTimes(detail))}</span>
         </span>
       </Status>
       <Button

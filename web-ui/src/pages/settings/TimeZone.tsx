@@ -4,14 +4,13 @@ import { useMemo, useState } from 'react';
 import { api } from '../../api/client';
 import { useSave } from '../../api/useSave';
 import { usePermissions } from '../../auth/login';
-import { setVendorZone, UTC, vendorZone } from '../../format/timeZone';
+import { readerZone, setVendorZone, UTC, vendorZone } from '../../format/timeZone';
 import { ErrorMessage } from '../../ui/ErrorMessage';
 import { Panel } from '../../ui/PageLayout';
 
 /** The likely zones first: the current one, the reader's, and UTC. */
 function zones(current: string) {
-  const own = new Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const names = new Set([current, own, UTC, ...Intl.supportedValuesOf('timeZone')]);
+  const names = new Set([current, readerZone(), UTC, ...Intl.supportedValuesOf('timeZone')]);
   return [...names].map((value) => ({ value, label: value.replaceAll('_', ' ') }));
 }
 
