@@ -105,6 +105,7 @@ impl<'a> Joined<'a> {
             .with(usher_licenses::catalogue::routes(), |all| &all.api)
             .with(usher_licenses::licenses::routes(), |all| &all.api)
             .with(usher_licenses::sharing::routes(), |all| &all.api)
+            .with(usher_licenses::preview::routes(), |all| &all.api)
             .with(usher_seats::loans::routes(), |all| &all.api)
             .with(usher_seats::activations::routes(), |all| &all.api)
             .with(usher_meters::routes(), |all| &all.api)

@@ -274,12 +274,16 @@ fn valid_for_moving_in(schema: &str) -> Option<Value> {
             "columns": [], "values": [], "dates": "dmy", "plan": "pro", "sheet": "Licenses", "update": true,
             "redeemable": true,
         }),
-        "Extension" => json!({"expires_at": "2999-01-01T00:00:00Z", "by": "1y", "new_period": false}),
+        "Extension" => {
+            json!({"expires_at": "2999-01-01T00:00:00Z", "by": "1y", "new_period": false, "only_later": false})
+        }
         "Reinstatement" => json!({"all": true}),
         "ExpectedVersion" => json!({"if_version": 1}),
         "PreviewedChange" => json!({
             "update": {}, "extend": {}, "suspend": {"reason": "late"}, "reinstate": {}, "revoke": {"reason": "late"},
             "extra_seats": {"seats": 1, "until": "2999-01-01"}, "end_extra_seats": {}, "new_period": {}, "undo": {},
+            "move": {"customer": "crm-1"}, "units": {}, "end_addition": {"id": "1"},
+            "add_units": {"unit": "cores", "count": 1, "until": "2999-01-01"},
         }),
         "ErasureRequest" => json!({"customer": "crm-1", "person": "a@b.example"}),
         "PersonalDataRequest" => json!({"customer": "crm-1", "person": "a@b.example", "cursor": "rows-1-a"}),
@@ -433,6 +437,11 @@ fn valid_for_meters(schema: &str) -> Option<Value> {
         "NewAllowance" => json!({"meter": "pages", "allowance": 1, "unlimited": false}),
         "NewTopUp" => json!({"meter": "pages", "amount": 1, "reference": "order-17", "until": "2999-01-01"}),
         "RemovedTopUp" => json!({"top_up": format!("top_{}", "0".repeat(26))}),
+        "PreviewedMeterChange" => json!({
+            "allowance": {"meter": "pages"}, "lower_use": {"meter": "pages", "by": 1, "reason": "a loop"},
+            "top_up": {"meter": "pages", "amount": 1, "reference": "order-17"},
+            "remove_top_up": {"top_up": format!("top_{}", "0".repeat(26))},
+        }),
         "LoweredUse" => json!({"meter": "pages", "by": 1, "reason": "a loop"}),
         "ReleasedHold" => json!({"hold": format!("hol_{}", "0".repeat(26))}),
         _ => return None,

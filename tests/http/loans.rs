@@ -16,7 +16,7 @@ fn return_code(machine: u8) -> String {
     format!("return_{machine:032x}")
 }
 
-fn borrow(machine: u8, days: u64) -> Value {
+pub(crate) fn borrow(machine: u8, days: u64) -> Value {
     borrow_with_protocol(machine, days, 1)
 }
 

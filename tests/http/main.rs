@@ -59,6 +59,7 @@ mod people;
 mod permissions;
 #[path = "../kit/ports.rs"]
 mod ports;
+mod previews;
 mod probes;
 mod provider;
 mod refusals;

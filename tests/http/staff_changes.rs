@@ -11,13 +11,13 @@ use crate::import::{import_with, site};
 use crate::support::{Answer, Options, Sold, TestServer, text};
 
 /// A server with one license.
-struct World {
-    server: TestServer,
-    sold: Sold,
+pub(crate) struct World {
+    pub server: TestServer,
+    pub sold: Sold,
 }
 
 impl World {
-    async fn at(cluster_version: ClusterVersion) -> Self {
+    pub async fn at(cluster_version: ClusterVersion) -> Self {
         let options = Options {
             cluster_version,
             ..Options::default()
@@ -38,7 +38,7 @@ impl World {
         world
     }
 
-    fn sale(&self, day: &str) -> Sale {
+    pub fn sale(&self, day: &str) -> Sale {
         let paid_until = usher_api::http::time::day_begins(day).unwrap();
         Sale {
             seller: Seller::Subscription,
@@ -52,56 +52,97 @@ impl World {
         }
     }
 
-    async fn state(&self, statement: Statement) {
+    pub async fn state(&self, statement: Statement) {
         let state = StateLicense::new(self.sold.license.parse().unwrap(), None, vec![statement]);
         let cluster = self.server.server.node().cluster();
         let applied = cluster.propose(Proposal::by_system(state.into())).await.unwrap();
         assert!(matches!(applied.outcome, Outcome::Changed { .. }), "{applied:?}");
     }
 
-    fn path(&self, rest: &str) -> String {
+    pub fn path(&self, rest: &str) -> String {
         format!("/licenses/{}{rest}", self.sold.license)
     }
 
-    async fn license(&self) -> Value {
+    pub async fn license(&self) -> Value {
         self.server.get(&self.path("")).await.expect(200)
     }
 
-    async fn meters(&self) -> Value {
+    pub async fn meters(&self) -> Value {
         self.server.get(&self.path("/meters")).await.expect(200)["items"].take()
     }
 
-    async fn preview(&self, change: &str, body: Value) -> Answer {
-        self.server.post(&self.path("/preview"), json!({change: body})).await
+    pub async fn preview(&self, change: &str, body: Value) -> Answer {
+        let of_meter = ["allowance", "lower_use", "top_up"].contains(&change);
+        let path = self.path(if of_meter { "/meters/preview" } else { "/preview" });
+        self.server.post(&path, json!({change: body})).await
     }
 
-    async fn change(&self, change: &str, body: Value) -> Answer {
-        if change == "update" {
-            return self.server.patch(&self.path(""), body).await;
+    pub async fn change(&self, change: &str, body: Value) -> Answer {
+        Answer::of(self.call(change).json(&body)).await
+    }
+
+    pub fn call(&self, change: &str) -> reqwest::RequestBuilder {
+        let (method, rest) = match change {
+            "update" => ("PATCH", String::new()),
+            "units" => ("PATCH", "/units".to_owned()),
+            "top_up" => ("POST", "/top-ups".to_owned()),
+            _ => ("POST", format!("/{}", change.replace('_', "-"))),
+        };
+        self.server.request(method, &self.path(&rest))
+    }
+
+    /// The license, with its meters and the amounts of its units.
+    pub async fn whole(&self) -> Value {
+        let (mut license, units) = (self.license().await, self.server.get(&self.path("/units")).await);
+        let units = units.expect(200)["units"].take();
+        let amounts = units.as_array().unwrap()[1..].iter();
+        license["units"] = amounts.map(|it| (text(&it["unit"]), it["amount"].clone())).collect();
+        license["meters"] = self.meters().await;
+        license
+    }
+
+    /// Makes a change, and checks that its preview has changed nothing and equals the result, or that both are refused
+    /// in the same way. Returns whether the change was made.
+    pub async fn try_as_previewed(&self, change: &str, body: Value) -> bool {
+        let before = self.whole().await;
+        let (preview, case) = (
+            self.preview(change, body.clone()).await,
+            format!("{change} {body} on {before}"),
+        );
+        assert_eq!(self.whole().await, before, "{case}");
+        let version = format!("\"{}\"", before["version"]);
+        let result = Answer::of(self.call(change).header("If-Match", version).json(&body)).await;
+        let ending = |it: &Answer| (it.status, it.body["code"].clone(), it.body["detail"].clone());
+        assert_eq!(ending(&preview), ending(&result), "{case}");
+        if result.status != 200 {
+            return false;
         }
-        let path = self.path(&format!("/{}", change.replace('_', "-")));
-        self.server.post(&path, body).await
-    }
-
-    /// Makes a change, and checks that its preview has changed nothing and equals the result.
-    async fn change_as_previewed(&self, change: &str, body: Value) {
-        let before = (self.license().await, self.meters().await);
-        let preview = self.preview(change, body.clone()).await.expect(200);
-        assert_eq!((self.license().await, self.meters().await), before);
-        let after = (self.change(change, body).await.expect(200), self.meters().await);
-        for (side, (license, meters)) in [(&preview["before"], before), (&preview["after"], after)] {
-            for member in ["status", "expires_at", "late_seconds", "updates_until", "plan"] {
-                assert_eq!(side[member], license[member], "{change}: {member}");
+        for (side, license) in [
+            (&preview.body["before"], before),
+            (&preview.body["after"], self.whole().await),
+        ] {
+            for member in ["status", "late_seconds", "updates_until", "plan", "customer", "units"] {
+                assert_eq!(side[member], license[member], "{member} after {case}");
             }
+            // What counts from now begins at the time of the call, so only its month is compared.
+            let month = |time: &Value| time.as_str().map(|at| at[..7].to_owned());
+            let [end, real] = [side, &license].map(|it| &it["expires_at"]);
+            assert!(
+                end == real || (body["by"].is_string() && month(end) == month(real)),
+                "{case}"
+            );
             assert_eq!(&side["suspensions"], license.get("suspensions").unwrap_or(&json!([])));
-            assert_eq!(side["extra_seats"], license["seats"]["extra"], "{change}");
+            assert_eq!(side["extra_seats"], license["seats"]["extra"], "{case}");
             let extra = side["extra_seats"]["seats"].as_u64().unwrap_or(0);
             assert_eq!(side["seats"].as_u64().unwrap() + extra, license["seats"]["limit"]);
-            // A new period begins at the time of the call, so only the month of its reset is compared.
-            let balance =
-                |it: &Value| json!([it["allowance"], it["left"], it["resets_at"].as_str().map(|at| &at[..7])]);
-            assert_eq!(balance(&side["meters"][0]), balance(&meters[0]), "{change}");
+            let balance = |it: &Value| json!([it["allowance"], it["left"], month(&it["resets_at"])]);
+            assert_eq!(balance(&side["meters"][0]), balance(&license["meters"][0]), "{case}");
         }
+        true
+    }
+
+    async fn change_as_previewed(&self, change: &str, body: Value) {
+        assert!(self.try_as_previewed(change, body).await, "{change}");
     }
 
     async fn refusal(&self) -> String {
@@ -136,20 +177,6 @@ fn changes() -> [(&'static str, Value); 8] {
         ("reinstate", json!({})),
         ("update", json!({"plan": "basic", "seats": null})),
     ]
-}
-
-#[tokio::test]
-async fn a_preview_equals_its_result() {
-    for world in [World::at(ClusterVersion::NEWEST).await, World::subscribed().await] {
-        let last = [
-            ("undo", json!({})),
-            ("new_period", json!({})),
-            ("revoke", json!({"reason": "fraud"})),
-        ];
-        for (change, body) in changes().into_iter().chain(last) {
-            world.change_as_previewed(change, body).await;
-        }
-    }
 }
 
 #[tokio::test]
@@ -205,7 +232,15 @@ async fn a_preview_names_who_loses_access() {
             "The license of Acme for coditect:pro (2 of 5 seats) goes from 5 seats to 1.",
             "It has more seats in use than the new limit of 1: 2. They belong to ann-laptop, ben-laptop.",
             "It loses these entitlements, or a part of them: export.",
-            "It goes from 50 pages to 0.",
+            "It can no longer spend pages, not even from top-ups.",
+        ])
+    );
+    let continues = world.preview("update", json!({"seats": 1})).await.expect(200)["continues"].take();
+    assert_eq!(
+        continues,
+        json!([
+            "2 live sessions will continue, and get the new terms with the next heartbeat.",
+            "Nobody is stopped, but nobody new gets a seat until enough are released.",
         ])
     );
     assert_eq!(

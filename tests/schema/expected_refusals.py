@@ -39,7 +39,15 @@ NO_PLAN = "^there is no plan|^there is no product|^the product .* has no plan|^s
 NO_SITE_FILE = "not the .* file|^the (request|usage report) |^certificate |own request|different kind of artefact"
 
 # A preview refuses what the previewed calls refuse.
-PREVIEWED = {"preview_license_change": ("change_license", "extend_license", "set_extra_seats")}
+PREVIEWED = {
+    "preview_license_change": (
+        *("change_license", "extend_license", "set_extra_seats", "move_license"),
+        *("set_own_units", "add_units", "end_addition"),
+    ),
+    "preview_meter_change": ("set_allowance", "lower_use", "add_top_up", "remove_top_up"),
+    "preview_plan_change": ("change_plan",),
+}
+MEMBER = r"^(update|extend|extra_seats|move|add_units|end_addition|allowance|lower_use|top_up|remove_top_up)\."
 
 EXPECTED = [
     # A schema cannot say which ids exist.
@@ -101,10 +109,11 @@ EXPECTED = [
     Expected("not confirmed", "*", "confirm_large_entitlements", "^the entitlements of"),
     Expected("contradicts itself", "*", "remove_entitlements", "is both set and removed"),
     Expected("one of two", "extend_license", "*", "^missing; give a date|^give this or"),
-    Expected("not one change", "preview_license_change", "body", "^give exactly one change"),
+    Expected("not one change", "preview_*_change", "body", "^give exactly one change"),
     Expected("needs a unit", "*", "step", "^only with `unit`"),
     Expected("invalid period", "report_site_usage", "*", "^expected a start |^this site keeps its history only"),
     Expected("no duration", "extend_license", "by", "^it is not a duration|^it has no clear unit|a later end$"),
+    Expected("not later", "extend_license", "expires_at", "^the license('s term| already ends| never ends)"),
     Expected("no end", "extend_license", "by", "give it an end date$"),
     Expected("unknown name", "set_time_zone", "time_zone", "^no time zone has this name"),
     Expected("one of two", "deactivate_machine", "activation", "^give either this or"),
@@ -221,5 +230,5 @@ def expected(operation: str, problem: dict[str, Any]) -> Iterator[Expected]:
     """The expected refusals that match this problem."""
     refusals = [(operation, error) for error in problem.get("errors", [])]
     for error, call in itertools.product(problem.get("errors", []), PREVIEWED.get(operation, ())):
-        refusals.append((call, error | {"field": re.sub(r"^(update|extend|extra_seats)\.", "", error["field"])}))
+        refusals.append((call, error | {"field": re.sub(MEMBER, "", error["field"])}))
     return (row for call, error in refusals for row in EXPECTED if row.matches(call, error))

@@ -46,8 +46,10 @@ def test_buyer_adds_a_seat_to_a_given_plan_and_gets_the_announced_allowance(vend
 def test_buyer_is_warned_that_given_seats_lapse(vendor: Vendor) -> None:
     sale = vendor.buy(seats=3)
     vendor.usher.must("PATCH", f"/licenses/{sale.license}", {"seats": 10})
-    [warning] = sale.post("billing/preview", {"seats": 4}).body["losses"]["warnings"]
-    assert "You have 10, and will have 4" in warning
+    assert sale.post("billing/preview", {"seats": 4}).body["license"]["losses"]["sentences"] == [
+        "Your license goes from 10 seats to 4.",
+        "The seats that the vendor gave you end with this change.",
+    ]
 
 
 def test_free_license_that_staff_move_to_another_plan_counts_as_sold_by_hand(vendor: Vendor) -> None:

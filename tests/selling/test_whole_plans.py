@@ -61,11 +61,11 @@ def test_plan_change_warns_if_it_would_stop_applications(vendor: Vendor, usher: 
     def warnings(code: str) -> list[str]:
         return list(sale.post("billing/preview", {"price": prices[code]}).body["losses"]["warnings"])
 
-    assert warnings("small") == ["You have 4 seats, and will have 2.", "Your plan has 64 cores, and this one has 16."]
-    assert warnings("named")[0].startswith("This plan has named seats.")
+    assert warnings("small") == ["Your license goes from 4 seats to 2.", "It goes from 64 cores to 16."]
+    assert warnings("named")[0] == "Your license admits only people who sign in and have an assigned seat."
     sale.change(price=prices["named"])
     assert sale.terms()["seats"]["assigned"] == 1
-    assert [warning[:23] for warning in warnings("large")] == ["This plan counts units."]
+    assert warnings("large") == ["Your license refuses applications that do not say how many units they need."]
 
 
 def test_buyer_gets_a_named_seat_when_a_switch_to_a_named_plan_is_paid_later(vendor: Vendor, stripe: Stripe) -> None:

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
+use ledger::Ledger;
 use ledger::command::Command;
 use ledger::id::{LicenseId, TopUpId};
 use ledger::meter::{ChangeMeter, MeterChange, OwnAllowance};
@@ -17,73 +18,59 @@ use usher_api::http::id::{self, Id};
 use usher_api::http::meter::{Amount, MeterName};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
+use usher_api::http::resource::SeenVersion;
 use usher_api::http::text::{Reason, Reference};
 use usher_api::http::time::Timestamp;
-use usher_api::time_zone::End;
-use usher_licenses::licenses::view::named;
+use usher_api::time_zone::{self, End};
+use usher_licenses::licenses::view::{named, named_as_seen};
 use utoipa::ToSchema;
 
 use crate::license::{LicenseMeter, TopUp};
 
-/// One meter of one license, and the call that changes it.
-struct Target<'a> {
-    api: &'a Api,
-    caller: &'a Caller,
-    license: LicenseId,
-    meter: Arc<str>,
+/// A change of one meter of one license, before it is proposed.
+pub(crate) type Checked = Result<ChangeMeter, ApiError>;
+
+/// Finds the meter that a request names.
+fn meter_named(ledger: &Ledger, license: LicenseId, MeterName(meter): MeterName) -> Result<Arc<str>, ApiError> {
+    let names: Vec<_> = ledger.meters_of(license).map(|it| it.0.clone()).collect();
+    let problem = match names.join(", ") {
+        _ if names.contains(&meter) => return Ok(meter),
+        all if all.is_empty() => {
+            "the license's plan has no meters; add one with `usher plan update --meter`".to_owned()
+        }
+        all => format!("the license's plan has no meter {meter}; it has {all}"),
+    };
+    Err(ApiError::field("meter", problem))
 }
 
-impl<'a> Target<'a> {
-    /// Finds the meter that a request names.
-    async fn named(
-        api: &'a Api,
-        caller: &'a Caller,
-        license: &str,
-        MeterName(meter): MeterName,
-    ) -> Result<Self, ApiError> {
-        let license = named(api, caller, license).await?;
-        let names: Vec<_> = (api.cluster()).ledger(|ledger| ledger.meters_of(license).map(|it| it.0.clone()).collect());
-        let problem = match names.join(", ") {
-            _ if names.contains(&meter) => {
-                return Ok(Self {
-                    api,
-                    caller,
-                    license,
-                    meter,
-                });
-            }
-            all if all.is_empty() => {
-                "the license's plan has no meters; add one with `usher plan update --meter`".to_owned()
-            }
-            all => format!("the license's plan has no meter {meter}; it has {all}"),
-        };
-        Err(ApiError::field("meter", problem))
+/// Refuses a change that has no effect because the license is granted to a site.
+fn check_served_here(ledger: &Ledger, license: LicenseId) -> Result<(), ApiError> {
+    if ledger.is_at_site(license) {
+        let problem = "the license is granted to a site, which counts no limited meters; make this one unlimited";
+        return Err(ApiError::field("meter", problem));
     }
+    Ok(())
+}
 
-    async fn change(&self, content: &[u8], change: MeterChange) -> Result<(), ApiError> {
-        let (license, meter) = (self.license, Arc::clone(&self.meter));
-        let command = Command::ChangeMeter(Box::new(ChangeMeter { license, meter, change }));
-        self.caller.change(self.api, content, command).await.map(drop)
-    }
+/// Checks and proposes a change. Returns the name of its meter.
+async fn apply(
+    (api, caller, content): (&Api, &Caller, &[u8]),
+    check: impl FnOnce(&Ledger) -> Checked,
+) -> Result<Arc<str>, ApiError> {
+    let change = api.cluster().ledger(check)?;
+    let meter = Arc::clone(&change.meter);
+    (caller.change(api, content, Command::ChangeMeter(Box::new(change)))).await?;
+    Ok(meter)
+}
 
-    fn meter(&self) -> Result<Answer<LicenseMeter>, ApiError> {
-        let meter = (self.api.cluster()).ledger(|ledger| LicenseMeter::of(ledger, self.license, &self.meter));
-        meter.map(Answer).ok_or_else(|| not_found(Kind::Meter))
-    }
+fn shown_meter(api: &Api, license: LicenseId, meter: &Arc<str>) -> Result<Answer<LicenseMeter>, ApiError> {
+    let meter = api.cluster().ledger(|ledger| LicenseMeter::of(ledger, license, meter));
+    meter.map(Answer).ok_or_else(|| not_found(Kind::Meter))
+}
 
-    fn top_up(&self, id: TopUpId) -> Result<Answer<TopUp>, ApiError> {
-        let row = (self.api.cluster()).ledger(|ledger| Some(TopUp::of(ledger, ledger.top_up(self.license, id)?)));
-        row.map(Answer).ok_or_else(|| not_found(Kind::TopUp))
-    }
-
-    /// Refuses a change that has no effect because the license is granted to a site.
-    fn check_served_here(&self) -> Result<(), ApiError> {
-        if self.api.cluster().ledger(|ledger| ledger.is_at_site(self.license)) {
-            let problem = "the license is granted to a site, which counts no limited meters; make this one unlimited";
-            return Err(ApiError::field("meter", problem));
-        }
-        Ok(())
-    }
+fn shown_top_up(api: &Api, license: LicenseId, id: TopUpId) -> Result<Answer<TopUp>, ApiError> {
+    let row = (api.cluster()).ledger(|ledger| Some(TopUp::of(ledger, ledger.top_up(license, id)?)));
+    row.map(Answer).ok_or_else(|| not_found(Kind::TopUp))
 }
 
 /// A license's own allowance. Without `allowance` and `unlimited`, the plan's applies again.
@@ -98,6 +85,21 @@ pub(crate) struct NewAllowance {
     unlimited: bool,
 }
 
+impl NewAllowance {
+    pub(crate) fn change(self, ledger: &Ledger, license: LicenseId) -> Checked {
+        let meter = meter_named(ledger, license, self.meter)?;
+        let change = MeterChange::Allowance(match (self.allowance, self.unlimited) {
+            (Some(_), true) => return Err(ApiError::field("allowance", "give this or `unlimited`, not both")),
+            (Some(Amount(amount)), false) => {
+                check_served_here(ledger, license)?;
+                Some(OwnAllowance::Amount(amount))
+            }
+            (None, unlimited) => unlimited.then_some(OwnAllowance::Unlimited),
+        });
+        Ok(ChangeMeter { license, meter, change })
+    }
+}
+
 /// Set a license's own allowance of a meter. What the period has used stays.
 #[utoipa::path(
     post, path = "/licenses/{id}/allowance", tag = "meters", request_body = NewAllowance, params(("id" = String, Path, description = "The license's id.")),
@@ -107,20 +109,14 @@ pub(crate) struct NewAllowance {
 pub(crate) async fn set_allowance(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<NewAllowance>,
 ) -> Result<Answer<LicenseMeter>, ApiError> {
-    let new = request.value;
-    let target = Target::named(&api, &caller, &text, new.meter).await?;
-    let own = match (new.allowance, new.unlimited) {
-        (Some(_), true) => return Err(ApiError::field("allowance", "give this or `unlimited`, not both")),
-        (Some(Amount(amount)), false) => target
-            .check_served_here()
-            .map(|()| Some(OwnAllowance::Amount(amount)))?,
-        (None, unlimited) => unlimited.then_some(OwnAllowance::Unlimited),
-    };
-    target.change(&request.bytes, MeterChange::Allowance(own)).await?;
-    target.meter()
+    let license = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
+    let call = (&api, &caller, &*request.bytes);
+    let meter = apply(call, |ledger| request.value.change(ledger, license)).await?;
+    shown_meter(&api, license, &meter)
 }
 
 /// A top-up to add.
@@ -136,6 +132,25 @@ pub(crate) struct NewTopUp {
     until: Option<End>,
 }
 
+impl NewTopUp {
+    pub(crate) fn change(self, ledger: &Ledger, license: LicenseId) -> Checked {
+        let meter = meter_named(ledger, license, self.meter)?;
+        if ledger.top_up(license, TopUpId::of(&meter, &self.reference)).is_none() {
+            if ledger.meter(license, &meter).is_some_and(|it| it.allowance.is_none()) {
+                let problem = "it is unlimited for this license, so a top-up would have no effect";
+                return Err(ApiError::field("meter", problem));
+            }
+            check_served_here(ledger, license)?;
+        }
+        let change = MeterChange::TopUp {
+            amount: self.amount.0,
+            reference: self.reference.into(),
+            until: self.until.map(|end| end.at(&time_zone::of(ledger))),
+        };
+        Ok(ChangeMeter { license, meter, change })
+    }
+}
+
 /// Add a top-up to a license. Repeating the call is safe.
 #[utoipa::path(
     post, path = "/licenses/{id}/top-ups", tag = "meters", request_body = NewTopUp, params(("id" = String, Path, description = "The license's id.")),
@@ -145,31 +160,15 @@ pub(crate) struct NewTopUp {
 pub(crate) async fn add_top_up(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<NewTopUp>,
 ) -> Result<Answer<TopUp>, ApiError> {
-    let new = request.value;
-    let target = Target::named(&api, &caller, &text, new.meter).await?;
-    let id = TopUpId::of(&target.meter, &new.reference);
-    if target.top_up(id).is_err() {
-        let meter = api
-            .cluster()
-            .ledger(|ledger| ledger.meter(target.license, &target.meter));
-        if meter.is_some_and(|meter| meter.allowance.is_none()) {
-            return Err(ApiError::field(
-                "meter",
-                "it is unlimited for this license, so a top-up would have no effect",
-            ));
-        }
-        target.check_served_here()?;
-    }
-    let change = MeterChange::TopUp {
-        amount: new.amount.0,
-        reference: new.reference.into(),
-        until: new.until.map(|end| end.at(&api.time_zone())),
-    };
-    target.change(&request.bytes, change).await?;
-    target.top_up(id)
+    let license = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
+    let call = (&api, &caller, &*request.bytes);
+    let id = TopUpId::of(&request.value.meter.0, &request.value.reference);
+    apply(call, |ledger| request.value.change(ledger, license)).await?;
+    shown_top_up(&api, license, id)
 }
 
 /// A top-up to remove.
@@ -177,6 +176,15 @@ pub(crate) async fn add_top_up(
 #[serde(deny_unknown_fields)]
 pub(crate) struct RemovedTopUp {
     top_up: id::TopUpId,
+}
+
+impl RemovedTopUp {
+    pub(crate) fn change(&self, ledger: &Ledger, license: LicenseId) -> Checked {
+        let Id(id) = self.top_up;
+        let top_up = ledger.top_up(license, id).ok_or_else(|| not_found(Kind::TopUp))?;
+        let (meter, change) = (top_up.meter.clone(), MeterChange::RemoveTopUp(id));
+        Ok(ChangeMeter { license, meter, change })
+    }
 }
 
 /// Permanently remove what is left of a top-up. What applications hold of it stays good.
@@ -188,22 +196,14 @@ pub(crate) struct RemovedTopUp {
 pub(crate) async fn remove_top_up(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<RemovedTopUp>,
 ) -> Result<Answer<TopUp>, ApiError> {
-    let (license, Id(id)) = (named(&api, &caller, &text).await?, request.value.top_up);
-    let meter = api
-        .cluster()
-        .ledger(|ledger| Some(ledger.top_up(license, id)?.meter.clone()));
-    let meter = meter.ok_or_else(|| not_found(Kind::TopUp))?;
-    let target = Target {
-        api: &api,
-        caller: &caller,
-        license,
-        meter,
-    };
-    target.change(&request.bytes, MeterChange::RemoveTopUp(id)).await?;
-    target.top_up(id)
+    let license = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
+    let call = (&api, &caller, &*request.bytes);
+    apply(call, |ledger| request.value.change(ledger, license)).await?;
+    shown_top_up(&api, license, request.value.top_up.0)
 }
 
 /// A correction of the open period's use.
@@ -216,6 +216,15 @@ pub(crate) struct LoweredUse {
     reason: Reason,
 }
 
+impl LoweredUse {
+    pub(crate) fn change(self, ledger: &Ledger, license: LicenseId) -> Checked {
+        let meter = meter_named(ledger, license, self.meter)?;
+        let (by, reason) = (self.by.0, self.reason.into());
+        let change = MeterChange::Lower { by, reason };
+        Ok(ChangeMeter { license, meter, change })
+    }
+}
+
 /// Lower what a license has used of a meter in the open period. Closed periods never change.
 #[utoipa::path(
     post, path = "/licenses/{id}/lower-use", tag = "meters", request_body = LoweredUse, params(("id" = String, Path, description = "The license's id.")),
@@ -225,17 +234,14 @@ pub(crate) struct LoweredUse {
 pub(crate) async fn lower_use(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<LoweredUse>,
 ) -> Result<Answer<LicenseMeter>, ApiError> {
-    let LoweredUse { meter, by, reason } = request.value;
-    let target = Target::named(&api, &caller, &text, meter).await?;
-    let change = MeterChange::Lower {
-        by: by.0,
-        reason: reason.into(),
-    };
-    target.change(&request.bytes, change).await?;
-    target.meter()
+    let license = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
+    let call = (&api, &caller, &*request.bytes);
+    let meter = apply(call, |ledger| request.value.change(ledger, license)).await?;
+    shown_meter(&api, license, &meter)
 }
 
 /// A hold to release.
@@ -259,14 +265,12 @@ pub(crate) async fn release_hold(
     request: Json<ReleasedHold>,
 ) -> Result<StatusCode, ApiError> {
     let (license, Id(id)) = (named(&api, &caller, &text).await?, request.value.hold);
-    let meter = api.cluster().ledger(|ledger| Some(ledger.hold(id)?.meter.clone()));
-    // The ledger decides about an unknown hold, so that a repeated call gets its stored answer.
-    let target = Target {
-        api: &api,
-        caller: &caller,
-        license,
-        meter: meter.unwrap_or_default(),
+    let release = |ledger: &Ledger| {
+        // The ledger decides about an unknown hold, so that a repeated call gets its stored answer.
+        let meter = ledger.hold(id).map_or_default(|hold| hold.meter.clone());
+        let change = MeterChange::ReleaseHold(id);
+        Ok(ChangeMeter { license, meter, change })
     };
-    target.change(&request.bytes, MeterChange::ReleaseHold(id)).await?;
+    apply((&api, &caller, &request.bytes), release).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -8,6 +8,7 @@ mod changes;
 mod hold_secret;
 mod holds;
 mod license;
+mod preview;
 mod spender;
 
 use usher_api::Api;
@@ -31,5 +32,6 @@ pub fn routes() -> Routes<Api> {
         .protected(routes!(changes::add_top_up), staff(Operator))
         .protected(routes!(changes::remove_top_up), staff(Operator))
         .protected(routes!(changes::lower_use), staff(Operator))
+        .protected(routes!(preview::preview_meter_change), staff(Operator))
         .protected(routes!(changes::release_hold), staff(Support))
 }

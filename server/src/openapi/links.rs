@@ -35,7 +35,12 @@ const LINKS: &[Row] = &[
         &["get_product", "change_product"],
     ),
     ("create_product", "/id", Member("product"), &["create_plan"]),
-    ("create_plan", "/id", Parameter("id"), &["get_plan", "change_plan"]),
+    (
+        "create_plan",
+        "/id",
+        Parameter("id"),
+        &["get_plan", "change_plan", "preview_plan_change"],
+    ),
     ("create_plan", "/id", Member("plan"), &["create_license"]),
     (
         "create_customer",

@@ -204,6 +204,13 @@ fn cookie() -> SecurityScheme {
 
 type Responses = BTreeMap<String, RefOr<Response>>;
 
+/// The calls on a license that have a preview. They take the preview's version as `If-Match`.
+#[rustfmt::skip]
+const PREVIEWED: &[&str] = &[
+    "suspend", "reinstate", "revoke", "extend", "new-period", "undo", "move", "extra-seats", "end-extra-seats",
+    "add-units", "end-addition", "allowance", "top-ups", "remove-top-up", "lower-use",
+];
+
 fn complete_operation(path: &str, method: &'static str, operation: &mut Operation, shared: &mut Responses) {
     let guarded = operation.security.is_some();
     let parameters = operation.parameters.get_or_insert_default();
@@ -215,7 +222,8 @@ fn complete_operation(path: &str, method: &'static str, operation: &mut Operatio
     }
     let without_etag = ["/sign-in/link", "/{id}/contact", "/{id}/email", "/{shop}/{id}"];
     let has_version = !is_heartbeat && !without_etag.iter().any(|end| path.ends_with(end));
-    if matches!(method, "PUT" | "PATCH") && has_version {
+    let is_previewed = (path.strip_prefix("/api/v1/licenses/{id}/")).is_some_and(|call| PREVIEWED.contains(&call));
+    if (matches!(method, "PUT" | "PATCH") && has_version) || (method == "POST" && is_previewed) {
         parameters.push(if_match().into());
     }
     if parameters.is_empty() {
@@ -264,6 +272,7 @@ const MAY_BE_LEFT_OUT: &[&str] = &[
     "POST /api/v1/licenses/{id}/billing/preview",
     "POST /api/v1/licenses/{id}/deactivate",
     "POST /api/v1/licenses/{id}/extend",
+    "POST /api/v1/licenses/{id}/meters/preview",
     "POST /api/v1/licenses/{id}/new-period",
     "POST /api/v1/licenses/{id}/preview",
     "POST /api/v1/licenses/{id}/reinstate",
@@ -271,6 +280,7 @@ const MAY_BE_LEFT_OUT: &[&str] = &[
     "POST /api/v1/licenses/{id}/rotate-key",
     "POST /api/v1/licenses/{id}/rules/test",
     "POST /api/v1/me/user-tokens",
+    "POST /api/v1/plans/{id}/preview",
     "POST /api/v1/webhooks/{id}/rotate-secret",
     "PUT /api/v1/branding",
 ];

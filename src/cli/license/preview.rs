@@ -58,7 +58,7 @@ impl Previewed {
             Ok(preview) if self.dry_run => return show(output, &preview),
             Ok(preview) => {
                 (preview.losses().sentences().into_iter()).for_each(|loss| consequence.loss(loss));
-                preview.notes().into_iter().for_each(|note| consequence.gain(note));
+                (preview.continues().into_iter().chain(preview.notes())).for_each(|note| consequence.gain(note));
             }
             Err(error) if self.dry_run || !error.is_refusal() => return Err(error.into()),
             Err(error) if error.code() == Some("NOT_FOUND") => {
@@ -109,7 +109,7 @@ fn amount(meter: &MeterBalance, amount: Option<u64>) -> Cell {
 
 fn show(output: Output, preview: &LicensePreview) -> Answered {
     output.answer(preview, |page| table(*page, &[preview.before(), preview.after()]))?;
-    remark_all([preview.losses().sentences(), preview.notes()].concat());
+    remark_all([preview.losses().sentences(), preview.continues(), preview.notes()].concat());
     remark("Nothing was changed.");
     Ok(())
 }

@@ -3,8 +3,9 @@
 use crate::actor::Actor;
 use crate::catalogue::UpdateLicense;
 use crate::command::Command;
-use crate::id::{LicenseId, PlanId};
+use crate::id::{LicenseId, PlanId, TopUpId};
 use crate::ledger::Ledger;
+use crate::meter::MeterChange;
 use crate::outcome::{Kind, Rejection};
 use crate::reject::not_found;
 use crate::site::rules::handover::at_site_key;
@@ -29,6 +30,17 @@ impl Ledger {
             copy.catalogue.put_customer(row.clone());
             let owner = (customer, self.catalogue.known_terms(id).product.id);
             (copy.sales.free).extend(self.sales.free_of(owner).map(|(end, it)| (owner, end, it)));
+        }
+        // A spent top-up is not copied, but a command may name it.
+        if let Command::ChangeMeter(change) = command {
+            let named = match &change.change {
+                MeterChange::TopUp { reference, .. } => Some(TopUpId::of(&change.meter, reference)),
+                MeterChange::RemoveTopUp(top_up) => Some(*top_up),
+                _ => None,
+            };
+            if let Some(top_up) = named.and_then(|it| self.top_up(id, it)) {
+                copy.meters.put_top_up(top_up.clone());
+            }
         }
         copy.run(actor, command)?;
         let after = copy.catalogue.known_terms(id).license;

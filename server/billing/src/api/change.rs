@@ -14,12 +14,13 @@ use usher_api::http::resource::Resource;
 use usher_api::http::text::Handle;
 use usher_api::time_zone;
 use usher_licenses::catalogue::archive::is_archived;
+use usher_licenses::preview::license::LicensePreview;
 use utoipa::ToSchema;
 
 use super::bought;
 use super::connection::conflict;
 use super::license::{LicenseBilling, Subscribed, can_change};
-use super::losses::ChangeLosses;
+use super::losses::{self, ChangeLosses};
 use super::order::quantity;
 use super::state::BillingApi;
 use super::used_allowance::{self, AllowanceChange};
@@ -250,6 +251,8 @@ pub(crate) struct ChangePreview {
     /// Send this with the change, within an hour, to get this price. A change to a shorter interval is priced when it is made.
     proration_date: u64,
     lines: Vec<InvoiceLine>,
+    /// The license before and after the change. Its end is not previewed.
+    license: LicensePreview,
     losses: ChangeLosses,
     /// The meters that the license has before or after the change.
     meters: Vec<AllowanceChange>,
@@ -318,13 +321,12 @@ pub(crate) async fn preview_subscription_change(
         amount: line.amount,
     });
     let (plan, own_seats) = target.given;
-    let (losses, meters) = api.cluster().ledger(|ledger| {
-        let losses = ChangeLosses::of(ledger, license, plan, own_seats);
-        let losses = losses.map(|it| it.with_given_seats(ledger, license, target.seats > record.standing.seats));
-        (losses, used_allowance::changes(ledger, license, plan, own_seats))
-    });
+    let adds_seats = target.seats > record.standing.seats;
+    let (after, losses) = losses::preview((&api, &caller), license, target.given, adds_seats)?;
+    let meters = (api.cluster()).ledger(|ledger| used_allowance::changes(ledger, license, plan, own_seats));
     Ok(Resource::plain(ChangePreview {
-        losses: losses.unwrap_or_default(),
+        license: after,
+        losses,
         meters,
         backdated: charged_from < proration_date,
         waits: target.waits,

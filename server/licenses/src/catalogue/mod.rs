@@ -8,7 +8,7 @@ pub mod entitlements;
 pub mod license_status;
 pub mod opened;
 mod plan_change;
-mod plan_conflicts;
+pub(crate) mod plan_conflicts;
 pub mod plan_fields;
 pub mod plan_lookup;
 pub mod plan_meters;

@@ -58,17 +58,17 @@ const NOT_OF_TRIALS: [&str; 5] = [
 ];
 
 /// The fields that a request contains.
-pub(super) struct Given(Map<String, Value>);
+pub(crate) struct Given(Map<String, Value>);
 
 impl Given {
     /// Reads the fields of `body`, which has already been parsed as a valid request.
-    pub(super) fn of(body: &[u8]) -> Self {
+    pub(crate) fn of(body: &[u8]) -> Self {
         Self(serde_json::from_slice(body).unwrap_or_default())
     }
 
     /// Converts a rejection into an error that names a field of the request. If the ledger blames an existing setting
     /// of the plan, the error names the request's field that conflicts with it.
-    pub(super) fn refusal(&self, rejection: Rejection) -> ApiError {
+    pub(crate) fn refusal(&self, rejection: Rejection) -> ApiError {
         if let Rejection::InvalidField { field, problem } = &rejection
             && !self.0.contains_key(&**field)
             && let Some((_, causes)) = CAUSES.iter().find(|(name, _)| *name == &**field)
@@ -81,7 +81,7 @@ impl Given {
 
     /// Returns warnings for settings in the request that have no effect on this plan, or a wider effect than the caller
     /// may expect. They are not errors, because release 0.5.0 accepts them.
-    pub(super) fn warnings(&self, ledger: &Ledger, plan: &Plan) -> Vec<FieldError> {
+    pub(crate) fn warnings(&self, ledger: &Ledger, plan: &Plan) -> Vec<FieldError> {
         let (terms, settings) = (&plan.terms, ledger.plan_settings(plan.id));
         let is_other_trial = |other: &Plan| {
             let is_trial = LicenseKind::of(ledger, other.id) == LicenseKind::Trial;

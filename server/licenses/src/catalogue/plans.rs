@@ -128,6 +128,7 @@ plan_fields!(plan_request {
 
 plan_fields!(plan_request {
     /// Changes to a plan. Omitted fields are not changed. New terms apply to live sessions from their next heartbeat.
+    #[derive(Default)]
     pub(crate) struct PlanChange {
         /// The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
         if_version: Option<u32>,
@@ -318,7 +319,7 @@ pub(crate) async fn change_plan(
 
 /// The command with the complete new terms. Without a version from the caller, it applies only to the version that was
 /// read.
-fn update_of(
+pub(crate) fn update_of(
     api: &Api,
     id: PlanId,
     (request, given): (&PlanChange, &Given),
@@ -347,7 +348,8 @@ fn update_of(
     let changes_terms = fields.has_terms() || terms != plan.terms;
     let update = UpdatePlan {
         id,
-        if_version: if_version.or((changes_terms || !settings.is_empty()).then_some(plan.version)),
+        if_version: (request.if_version.or(if_version))
+            .or((changes_terms || !settings.is_empty()).then_some(plan.version)),
         name: request.name.clone().map(Into::into),
         terms: changes_terms.then_some(terms),
     };

@@ -32,7 +32,7 @@ use crate::catalogue::plans::TRIES_MAX;
 #[serde(deny_unknown_fields)]
 pub(crate) struct LicenseChange {
     /// The expected version. If the current version differs, the change fails with a conflict. Same as `If-Match`.
-    pub(super) if_version: Option<u32>,
+    pub(crate) if_version: Option<u32>,
     /// Another plan of the same product. If the new plan has the other kind of seat (floating or activation), all seats
     /// are freed and applications acquire again.
     plan: Option<Handle>,
@@ -69,7 +69,7 @@ pub(crate) struct LicenseChange {
 #[serde(deny_unknown_fields)]
 pub(crate) struct ExpectedVersion {
     /// If the current version differs, the call fails with a conflict. Same as `If-Match`.
-    pub(super) if_version: Option<u32>,
+    pub(crate) if_version: Option<u32>,
 }
 
 pub(super) fn edit_end<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Edit<Timestamp>, D::Error> {
@@ -125,7 +125,7 @@ pub(super) async fn apply_to_current(
 
 impl LicenseChange {
     /// Returns the command, and whether it depends on the license's values as they were read.
-    pub(super) fn command(
+    pub(crate) fn command(
         &self,
         api: &Api,
         id: LicenseId,

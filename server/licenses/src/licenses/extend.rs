@@ -16,14 +16,14 @@ use usher_api::free_plan::sold_end;
 use usher_api::http::extract::{InPath, MaybeJson};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
-use usher_api::http::resource::{Edit, Resource};
+use usher_api::http::resource::{Edit, Resource, SeenVersion};
 use usher_api::http::text::Handle;
 use usher_api::http::time::Timestamp;
 use usher_api::time_zone::{self, End};
 use utoipa::ToSchema;
 
 use super::change::apply_to_current;
-use super::view::{License, named};
+use super::view::{License, named_as_seen};
 use super::{new_period, version_5};
 
 /// A new end. Give `expires_at` or `by`.
@@ -42,6 +42,9 @@ pub(crate) struct Extension {
     /// Also begin a new day, month and year of the license's meters now.
     #[serde(default)]
     new_period: bool,
+    /// Refuse an `expires_at` that would shorten the license.
+    #[serde(default)]
+    only_later: bool,
 }
 
 /// Change when a license expires: to a later or earlier date, or by a duration.
@@ -54,10 +57,11 @@ pub(crate) struct Extension {
 pub(crate) async fn extend_license(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: MaybeJson<Extension>,
 ) -> Result<Resource<License>, ApiError> {
-    let license = named(&api, &caller, &text).await?;
+    let license = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
     let command = || {
         let command = api
             .cluster()
@@ -68,7 +72,7 @@ pub(crate) async fn extend_license(
 }
 
 impl Extension {
-    pub(super) fn command(&self, api: &Api, ledger: &Ledger, id: LicenseId) -> Result<Command, ApiError> {
+    pub(crate) fn command(&self, api: &Api, ledger: &Ledger, id: LicenseId) -> Result<Command, ApiError> {
         let license = ledger.license(id).ok_or_else(|| not_found(Kind::License))?;
         let new_period = self.new_period.then(|| new_period::statement(ledger, id)).transpose();
         let new_period = new_period.map_err(|problem| ApiError::field("new_period", problem))?;
@@ -87,6 +91,9 @@ impl Extension {
             (_, Some(_)) => return Err(ApiError::field("by", "give this or `expires_at`, not both")),
             (end, None) => {
                 let expires_at = end.clone().apply(None).map(|end| end.at(&time_zone::of(ledger)));
+                if let Some(new) = expires_at.filter(|_| self.only_later) {
+                    check_later(ledger, license, new)?;
+                }
                 if !self.new_period {
                     return Ok(Command::ExtendLicense {
                         license: id,
@@ -98,6 +105,20 @@ impl Extension {
         };
         Ok(StateLicense::new(id, if_version, [statement].into_iter().chain(new_period).collect()).into())
     }
+}
+
+/// The present end passes, so that a repeated call succeeds.
+fn check_later(ledger: &Ledger, license: &Row, new: At) -> Result<(), ApiError> {
+    let problem = match sold_end(ledger, license) {
+        Some(end) if end <= new => return Ok(()),
+        Some(end) => {
+            let day = time_zone::day(end, &time_zone::of(ledger));
+            format!("the license already ends later, on {day}")
+        }
+        None if ledger.dates(license.id).term.is_some() => "the license's term starts with its first use".to_owned(),
+        None => "the license never ends".to_owned(),
+    };
+    Err(ApiError::field("expires_at", problem))
 }
 
 /// Returns the new end, and what kind of time leads to it.

@@ -8,23 +8,21 @@ pub mod columns;
 pub mod conversions;
 pub mod dates;
 mod end_sessions;
-mod extend;
+pub(crate) mod extend;
 pub(crate) mod ghosts;
 pub mod list;
-pub mod losses;
-mod move_license;
-mod new_period;
+pub(crate) mod move_license;
+pub(crate) mod new_period;
 mod origins;
-mod preview;
 pub mod recorded_hosts;
 pub(crate) mod rotate_key;
 pub mod statistics;
-mod status;
+pub(crate) mod status;
 pub(crate) mod temporary;
 mod time_zone;
-mod undo;
+pub(crate) mod undo;
 pub mod unused;
-mod version_5;
+pub(crate) mod version_5;
 pub mod view;
 
 use usher_api::Api;
@@ -46,7 +44,6 @@ pub fn routes() -> Routes<Api> {
         .protected(routes!(extend::extend_license), staff(Operator))
         .protected(routes!(new_period::begin_new_period), staff(Operator))
         .protected(routes!(undo::undo_license_change), staff(Operator))
-        .protected(routes!(preview::preview_license_change), staff(Operator))
         .protected(routes!(move_license::move_license), staff(Operator))
         .protected(routes!(time_zone::get_time_zone), staff(Auditor).members(Page).without_quorum())
         .protected(routes!(time_zone::set_time_zone), staff(Owner))

@@ -22,7 +22,7 @@ pub(super) fn statement(ledger: &Ledger, id: LicenseId) -> Result<Statement, &'s
     (resets.then_some(Statement::NewPeriod)).ok_or("the license has no meter with a day, a month or a year")
 }
 
-pub(super) fn command(ledger: &Ledger, id: LicenseId, if_version: Option<u32>) -> Result<Command, ApiError> {
+pub(crate) fn command(ledger: &Ledger, id: LicenseId, if_version: Option<u32>) -> Result<Command, ApiError> {
     let refuse = |problem| ApiError::new(Code::Conflict, format!("No period can begin, because {problem}."));
     Ok(StateLicense::new(id, if_version, vec![statement(ledger, id).map_err(refuse)?]).into())
 }

@@ -11,14 +11,14 @@ use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Json, MaybeJson};
 use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::ReasonRequest;
-use usher_api::http::resource::Resource;
+use usher_api::http::resource::{Resource, SeenVersion};
 use utoipa::ToSchema;
 
 use super::change::apply;
 use super::version_5;
-use super::view::{License, named};
+use super::view::{License, named_as_seen};
 
-pub(super) fn suspension(license: LicenseId, request: ReasonRequest) -> Command {
+pub(crate) fn suspension(license: LicenseId, request: ReasonRequest) -> Command {
     let reason = request.reason.into();
     Command::SuspendLicense { license, reason }
 }
@@ -33,10 +33,11 @@ pub(super) fn suspension(license: LicenseId, request: ReasonRequest) -> Command 
 pub(crate) async fn suspend_license(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<ReasonRequest>,
 ) -> Result<Resource<License>, ApiError> {
-    let id = named(&api, &caller, &text).await?;
+    let id = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
     if let Some(first) = api.cluster().ledger(|ledger| version_5::before_suspension(ledger, id)) {
         api.propose(caller.one_of_many(&api, first)).await?;
     }
@@ -53,7 +54,7 @@ pub(crate) struct Reinstatement {
 }
 
 impl Reinstatement {
-    pub(super) fn command(&self, ledger: &Ledger, id: LicenseId) -> Command {
+    pub(crate) fn command(&self, ledger: &Ledger, id: LicenseId) -> Command {
         // The grant refuses to be overridden, and says why. Without `all`, the refusal would recommend it.
         let is_not_granted = (ledger.license(id)).is_some_and(|it| ledger.suspended_for(it) == [Cause::NotGranted]);
         let all = self.all || is_not_granted;
@@ -72,15 +73,16 @@ impl Reinstatement {
 pub(crate) async fn reinstate_license(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: MaybeJson<Reinstatement>,
 ) -> Result<Resource<License>, ApiError> {
-    let id = named(&api, &caller, &text).await?;
+    let id = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
     let command = api.cluster().ledger(|ledger| request.value.command(ledger, id));
     apply(&api, &caller, &request.bytes, id, command).await
 }
 
-pub(super) fn revocation(license: LicenseId, request: ReasonRequest) -> Command {
+pub(crate) fn revocation(license: LicenseId, request: ReasonRequest) -> Command {
     let reason = request.reason.into();
     Command::RevokeLicense { license, reason }
 }
@@ -95,9 +97,10 @@ pub(super) fn revocation(license: LicenseId, request: ReasonRequest) -> Command 
 pub(crate) async fn revoke_license(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<ReasonRequest>,
 ) -> Result<Resource<License>, ApiError> {
-    let id = named(&api, &caller, &text).await?;
+    let id = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
     apply(&api, &caller, &request.bytes, id, revocation(id, request.value)).await
 }

@@ -10,12 +10,12 @@ use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Json, MaybeJson};
 use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
-use usher_api::http::resource::Resource;
+use usher_api::http::resource::{Resource, SeenVersion};
 use usher_api::http::time::Timestamp;
 use usher_api::time_zone::End;
 use utoipa::ToSchema;
 
-use super::view::{License, named, shown};
+use super::view::{License, named, named_as_seen, shown};
 
 /// Extra seats until a date.
 #[derive(Deserialize, ToSchema)]
@@ -32,7 +32,7 @@ pub(crate) struct NewExtraSeats {
 }
 
 impl NewExtraSeats {
-    pub(super) fn command(&self, api: &Api, license: LicenseId) -> Command {
+    pub(crate) fn command(&self, api: &Api, license: LicenseId) -> Command {
         let (seats, until, if_version) = (self.seats, self.until.at(&api.time_zone()), self.if_version);
         let extra = catalogue::ExtraSeats { license, seats, until };
         Command::SetExtraSeats { extra, if_version }
@@ -49,10 +49,11 @@ impl NewExtraSeats {
 pub(crate) async fn set_extra_seats(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<NewExtraSeats>,
 ) -> Result<Resource<License>, ApiError> {
-    let license = named(&api, &caller, &text).await?;
+    let license = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
     let command = request.value.command(&api, license);
     caller.change(&api, &request.bytes, command).await?;
     shown(&api, &caller, license)
@@ -68,10 +69,11 @@ pub(crate) async fn set_extra_seats(
 pub(crate) async fn end_extra_seats(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: MaybeJson<Nothing>,
 ) -> Result<Resource<License>, ApiError> {
-    let license = named(&api, &caller, &text).await?;
+    let license = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
     let command = Command::EndExtraSeats { license };
     caller.change(&api, &request.bytes, command).await?;
     shown(&api, &caller, license)

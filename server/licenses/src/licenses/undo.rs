@@ -12,7 +12,7 @@ use usher_api::http::resource::{Resource, SeenVersion};
 use super::change::{ExpectedVersion, apply};
 use super::view::{License, named};
 
-pub(super) const fn command(license: LicenseId, if_version: Option<u32>) -> Command {
+pub(crate) const fn command(license: LicenseId, if_version: Option<u32>) -> Command {
     Command::UndoChange { license, if_version }
 }
 

@@ -10,7 +10,7 @@ use ledger::version::Feature;
 
 /// The command that must precede a person's suspension. It lifts that of a batch, so that reinstating the batch does not
 /// lift the person's.
-pub(super) fn before_suspension(ledger: &Ledger, license: LicenseId) -> Option<Command> {
+pub(crate) fn before_suspension(ledger: &Ledger, license: LicenseId) -> Option<Command> {
     let is_withdrawn = ledger.suspended_for(ledger.license(license)?) == [Cause::Batch];
     (is_withdrawn && !ledger.supports(Feature::Sales)).then_some(Command::ReinstateLicense { license })
 }
@@ -28,6 +28,6 @@ pub(super) fn renewal(ledger: &Ledger, license: &License, expires_at: At) -> Opt
 }
 
 /// Whether a subscription replaces a license's end, however staff have set it.
-pub(super) fn replaces_each_end(ledger: &Ledger) -> bool {
+pub(crate) fn replaces_each_end(ledger: &Ledger) -> bool {
     !ledger.supports(Feature::Sales)
 }

@@ -3,7 +3,7 @@
 use ledger::Ledger;
 use ledger::catalogue::{Customer, LicenseStatus, Plan, Product};
 use ledger::id::LicenseId;
-use ledger::outcome::Kind;
+use ledger::outcome::{Kind, Rejection};
 use ledger::seat::Seats;
 use ledger::sharing::Counter;
 use pasted::{LicenseKey, name};
@@ -16,7 +16,7 @@ use usher_api::http::counts::CountsBody;
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
-use usher_api::http::resource::Resource;
+use usher_api::http::resource::{Resource, SeenVersion};
 use usher_api::http::suspension::Suspension;
 use usher_api::http::time::Timestamp;
 use usher_api::license_billing::BillingSummary;
@@ -404,4 +404,23 @@ pub async fn named(api: &Api, caller: &Caller, text: &str) -> Result<LicenseId, 
         caller.sees_license(ledger, license).then_some(license.id)
     };
     api.cluster().ledger(find).ok_or_else(missing)
+}
+
+/// Like [`named`], for a change that was previewed. Refuses it if the license no longer has the version of `If-Match`.
+/// A repeated call passes, and gets its stored result.
+pub async fn named_as_seen(
+    api: &Api,
+    caller: &Caller,
+    text: &str,
+    (seen, content): (SeenVersion, &[u8]),
+) -> Result<LicenseId, ApiError> {
+    let id = named(api, caller, text).await?;
+    let current = api.cluster().ledger(|ledger| Some(ledger.license(id)?.version));
+    match seen.or(None).zip(current) {
+        Some((seen, version)) if seen != version && caller.stored_outcome(api, content).is_none() => {
+            let kind = Kind::License;
+            Err(Rejection::VersionConflict { kind, version }.into())
+        }
+        _ => Ok(id),
+    }
 }

@@ -13,7 +13,7 @@ mod rule_test;
 mod rules;
 mod rules_body;
 pub mod status;
-mod units;
+pub(crate) mod units;
 mod warnings;
 
 use usher_api::Api;

@@ -24,7 +24,7 @@ use usher_api::time_zone::End;
 use utoipa::ToSchema;
 
 use crate::catalogue::plan_units::{CountedFeature, Counting, PlanUnit, counted_features};
-use crate::licenses::view::named;
+use crate::licenses::view::{named, named_as_seen};
 
 /// The seats and units of a license.
 #[derive(Debug, Serialize, ToSchema)]
@@ -130,6 +130,14 @@ fn shown(api: &Api, caller: &Caller, license: LicenseId) -> Result<Resource<Lice
     units.ok_or_else(|| not_found(Kind::License))
 }
 
+const fn command(license: LicenseId, if_version: Option<u32>, change: UnitChange) -> ChangeUnits {
+    ChangeUnits {
+        license,
+        if_version,
+        change,
+    }
+}
+
 async fn change(
     api: &Api,
     caller: &Caller,
@@ -137,9 +145,7 @@ async fn change(
     change: ChangeUnits,
 ) -> Result<Resource<LicenseUnits>, ApiError> {
     let license = change.license;
-    caller
-        .change(api, content, Command::ChangeUnits(Box::new(change)))
-        .await?;
+    (caller.change(api, content, Command::ChangeUnits(Box::new(change)))).await?;
     shown(api, caller, license)
 }
 
@@ -163,7 +169,7 @@ pub(super) async fn get_units(
 /// A license's own amounts.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub(super) struct OwnUnits {
+pub(crate) struct OwnUnits {
     /// The license's expected version. If the current version differs, the change fails with a conflict.
     if_version: Option<u32>,
     /// Amounts by unit; `null` restores the plan's amount. Units that are not named stay as they are.
@@ -181,6 +187,10 @@ pub(super) struct OwnUnits {
 }
 
 impl OwnUnits {
+    pub(crate) fn command(self, api: &Api, license: LicenseId, seen: Option<u32>) -> Result<ChangeUnits, ApiError> {
+        Ok(command(license, self.if_version.or(seen), self.change(api, license)?))
+    }
+
     fn change(self, api: &Api, license: LicenseId) -> Result<UnitChange, ApiError> {
         if self.units.is_empty() && self.remove_units.is_empty() {
             let only_here = api.cluster().ledger(|ledger| ledger.own_units(license));
@@ -222,24 +232,27 @@ pub(super) async fn set_own_units(
     request: Json<OwnUnits>,
 ) -> Result<Resource<LicenseUnits>, ApiError> {
     let license = named(&api, &caller, &text).await?;
-    let own = ChangeUnits {
-        license,
-        if_version: seen.or(request.value.if_version),
-        change: request.value.change(&api, license)?,
-    };
+    let own = request.value.command(&api, license, seen.or(None))?;
     change(&api, &caller, &request.bytes, own).await
 }
 
 /// More of a unit until a date.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub(super) struct NewAddition {
+pub(crate) struct NewAddition {
     unit: UnitName,
     #[schema(minimum = 1, maximum = 1_000_000_000)]
     count: u32,
     /// When the addition ends. A date without a time means its last moment in the vendor's time zone.
     #[schema(value_type = Timestamp)]
     until: End,
+}
+
+impl NewAddition {
+    pub(crate) fn command(&self, api: &Api, license: LicenseId) -> ChangeUnits {
+        let (unit, count, until) = (self.unit.stored(), self.count, self.until.at(&api.time_zone()));
+        command(license, None, UnitChange::Add { unit, count, until })
+    }
 }
 
 /// Add to a unit of a license until a date. Several additions add up, and each ends automatically.
@@ -252,28 +265,28 @@ pub(super) struct NewAddition {
 pub(super) async fn add_units(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<NewAddition>,
 ) -> Result<Resource<LicenseUnits>, ApiError> {
-    let NewAddition { unit, count, until } = request.value;
-    let addition = ChangeUnits {
-        license: named(&api, &caller, &text).await?,
-        if_version: None,
-        change: UnitChange::Add {
-            unit: unit.stored(),
-            count,
-            until: until.at(&api.time_zone()),
-        },
-    };
-    change(&api, &caller, &request.bytes, addition).await
+    let license = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
+    change(&api, &caller, &request.bytes, request.value.command(&api, license)).await
 }
 
 /// The addition to end.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub(super) struct WhichAddition {
+pub(crate) struct WhichAddition {
     /// The addition's id.
     id: Handle,
+}
+
+impl WhichAddition {
+    pub(crate) fn command(&self, license: LicenseId) -> Result<ChangeUnits, ApiError> {
+        let no = digits(&self.id);
+        let no = no.ok_or_else(|| ApiError::field("id", "expected the number that the license's units show"))?;
+        Ok(command(license, None, UnitChange::EndAddition(AdditionNo::new(no))))
+    }
 }
 
 /// End an addition now. Live sessions continue.
@@ -286,16 +299,10 @@ pub(super) struct WhichAddition {
 pub(super) async fn end_addition(
     State(api): State<Api>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<WhichAddition>,
 ) -> Result<Resource<LicenseUnits>, ApiError> {
-    let license = named(&api, &caller, &text).await?;
-    let no = digits(&request.value.id)
-        .ok_or_else(|| ApiError::field("id", "expected the number that the license's units show"))?;
-    let end = ChangeUnits {
-        license,
-        if_version: None,
-        change: UnitChange::EndAddition(AdditionNo::new(no)),
-    };
-    change(&api, &caller, &request.bytes, end).await
+    let license = named_as_seen(&api, &caller, &text, (seen, &request.bytes)).await?;
+    change(&api, &caller, &request.bytes, request.value.command(license)?).await
 }

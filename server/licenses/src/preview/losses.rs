@@ -1,11 +1,11 @@
-//! Who loses access by a change of a license, as data and as sentences for staff.
+//! Who loses access by a change of a license, as data and as sentences.
 
 use std::collections::BTreeSet;
 
 use jiff::tz::TimeZone;
 use ledger::Ledger;
-use ledger::catalogue::{Entitlement, Entitlements, License};
-use ledger::id::LicenseId;
+use ledger::catalogue::{Entitlement, Entitlements, HolderPolicy, License};
+use ledger::id::{LicenseId, PlanId};
 use ledger::sharing::Counter;
 use ledger::time::At;
 use serde::Serialize;
@@ -47,6 +47,8 @@ pub struct Losses {
     pub units: Vec<Reduction>,
     /// The meters that are removed or get a lower allowance.
     pub meters: Vec<Reduction>,
+    /// The meters that have something left now, and nothing after the change.
+    pub used_up: Vec<String>,
     /// All losses as sentences. If there are none, nobody loses anything.
     pub sentences: Vec<String>,
 }
@@ -62,28 +64,37 @@ pub struct Reduction {
 
 /// A license in one of the two ledgers.
 #[derive(Clone, Copy)]
-struct Side<'a> {
-    ledger: &'a Ledger,
-    license: &'a License,
+pub(super) struct Side<'a> {
+    pub ledger: &'a Ledger,
+    pub license: &'a License,
+}
+
+impl<'a> Side<'a> {
+    pub(super) fn of(ledger: &'a Ledger, id: LicenseId) -> Option<Self> {
+        ledger.license(id).map(|license| Self { ledger, license })
+    }
 }
 
 impl Losses {
-    /// Compares a license in two ledgers. `after` comes from [`Ledger::after_change`], so what is in use is read from
-    /// `before`.
-    pub fn between(before: &Ledger, after: &Ledger, id: LicenseId) -> Option<Self> {
-        let side = |ledger| Ledger::license(ledger, id).map(|license| Side { ledger, license });
-        let (old, new, mut losses) = (side(before)?, side(after)?, Self::default());
+    /// `new` is in a copy from [`Ledger::after_change`], so what is in use is read from `old`. The sentences lack their
+    /// subject until [`Self::about`] is called.
+    pub(super) fn between(old: Side<'_>, new: Side<'_>) -> Option<Self> {
+        let mut losses = Self::default();
         losses.compare_time(old, new);
         losses.compare_seats(old, new)?;
+        losses.compare_needs(old, new)?;
         losses.compare_entitlements(old, new)?;
         losses.compare_amounts(old, new);
-        losses.compare_resale(old, new)?;
-        let mut subject = subject(old)?;
-        for sentence in &mut losses.sentences {
+        losses.compare_owner(old, new)?;
+        Some(losses)
+    }
+
+    pub(super) fn about(mut self, mut subject: String) -> Self {
+        for sentence in &mut self.sentences {
             *sentence = format!("{subject} {sentence}.");
             "It".clone_into(&mut subject);
         }
-        Some(losses)
+        self
     }
 
     /// Adds the part of a sentence that follows its subject.
@@ -157,8 +168,22 @@ impl Losses {
             self.assigned_over = assigned - has.seats();
             self.add(format!("has more named seats assigned than it keeps: {assigned}"));
         }
-        if is == LicenseKind::Named && was != is {
-            self.add("admits only people who have an assigned seat");
+        Some(())
+    }
+
+    /// What the new terms require of people and applications.
+    fn compare_needs(&mut self, old: Side<'_>, new: Side<'_>) -> Option<()> {
+        use HolderPolicy::{NamedUser, User, UserAndFingerprint};
+        let holder = |it: Side<'_>| Some(it.ledger.plan(it.license.plan)?.terms.holder);
+        match (holder(old)?, holder(new)?) {
+            (NamedUser, _) | (User | UserAndFingerprint, User | UserAndFingerprint) => {}
+            (_, NamedUser) => self.add("admits only people who sign in and have an assigned seat"),
+            (_, User | UserAndFingerprint) => self.add("admits only people who sign in"),
+            _ => {}
+        }
+        let [needed, needs] = [old, new].map(|it| needs_use(it.ledger, it.license.plan));
+        if needs && !needed {
+            self.add("refuses applications that do not say how many units they need");
         }
         Some(())
     }
@@ -196,20 +221,44 @@ impl Losses {
                     .extend(Reduction::of(name, Some(had.into()), Some(has.into())));
             }
         }
+        let mut sentences: Vec<_> = self.units.iter().map(Reduction::sentence).collect();
         for (name, _) in old.ledger.meters_of(id) {
-            let [had, has] = [old, new].map(|it| it.ledger.balance(id, name).map_or(Some(0), |it| it.allowance));
-            self.meters.extend(Reduction::of(name, had, has));
+            let Some(had) = old.ledger.balance(id, name) else {
+                continue;
+            };
+            let Some(has) = new.ledger.balance(id, name) else {
+                self.meters.extend(Reduction::of(name, had.allowance, Some(0)));
+                sentences.push(format!("can no longer spend {name}, not even from top-ups"));
+                continue;
+            };
+            let reduction = Reduction::of(name, had.allowance, has.allowance);
+            sentences.extend(reduction.as_ref().map(Reduction::sentence));
+            if has.left == Some(0) && had.left != Some(0) {
+                let zone = time_zone::of(old.ledger);
+                let until = has.until.map_or_default(|end| format!(" until {}", day(end, &zone)));
+                self.used_up.push(name.to_string());
+                sentences.push(format!("has no {name} left{until}"));
+            } else if let Some(left) = Reduction::of(name, had.left, has.left).filter(|_| reduction.is_none()) {
+                sentences.push(goes_from(left.before, &format!("{name} left"), left.after));
+            }
+            self.meters.extend(reduction);
         }
-        let reductions = self.units.iter().chain(&self.meters);
-        let mut sentences = reductions.map(|it| goes_from(it.before, &it.name, it.after));
+        let mut sentences = sentences.into_iter();
         self.sentences.extend(sentences.by_ref().take(NAMES_MAX));
         if let more @ 1.. = sentences.count() {
             self.add(format!("has less of further units or meters: {more}"));
         }
     }
 
-    /// Any holder of a redeemable license's key can take it from its other users.
-    fn compare_resale(&mut self, old: Side<'_>, new: Side<'_>) -> Option<()> {
+    fn compare_owner(&mut self, old: Side<'_>, new: Side<'_>) -> Option<()> {
+        if old.license.customer != new.license.customer {
+            let name = |it: Side<'_>| Some(old.ledger.customer(it.license.customer)?.name.clone());
+            let (from, to) = (name(old)?, name(new)?);
+            self.add(format!(
+                "moves to {to}. The people of {from} no longer see it, but its key stays valid"
+            ));
+        }
+        // Any holder of a redeemable license's key can take it from its other users.
         let [was, is] = [old, new].map(|it| it.ledger.is_redeemable(it.license.id));
         let (had, has) = (old.ledger.seat_limit(old.license)?, new.ledger.seat_limit(new.license)?);
         let has_sessions = LicenseKind::of(new.ledger, new.license.plan).has_sessions();
@@ -230,12 +279,21 @@ impl Reduction {
         let name = name.to_owned();
         Some(Self { name, before, after })
     }
+
+    fn sentence(&self) -> String {
+        goes_from(self.before, &self.name, self.after)
+    }
 }
 
 /// The entitlements of a license together with those of its plan.
 pub(super) fn entitlements_of(ledger: &Ledger, license: &License) -> Option<Entitlements> {
     let plan = ledger.plan(license.plan)?;
     Some(merged(&plan.terms.entitlements, &license.entitlements))
+}
+
+/// Whether a plan refuses an acquire that names no units.
+pub(super) fn needs_use(ledger: &Ledger, plan: PlanId) -> bool {
+    (ledger.unit_terms(plan)).is_some_and(|terms| terms.default_use.is_none())
 }
 
 /// Whether an entitlement such as `sync=0` excludes its feature.
@@ -264,7 +322,7 @@ fn holders(ledger: &Ledger, id: LicenseId) -> Vec<String> {
 }
 
 /// The license with its customer, its plan and what is in use.
-fn subject(Side { ledger, license }: Side<'_>) -> Option<String> {
+pub(super) fn subject(Side { ledger, license }: Side<'_>) -> Option<String> {
     let (customer, plan) = (&ledger.customer(license.customer)?.name, ledger.plan(license.plan)?);
     let (product, count) = (
         &ledger.product(plan.product)?.code,
