@@ -29,7 +29,6 @@ def test_a_team_admin_borrows_and_returns_a_seat_and_only_the_vendor_writes_one_
     tab.dialog.get_by_label("Request of the computer").fill(request)
     tab.sees(re.compile("At most 3 days.*Time zone: America/Los_Angeles"))
     tab.fill("Last day", f"{datetime.now(ZoneInfo('America/Los_Angeles')) + timedelta(days=1):%F}")
-    tab.inspect("borrow", axe=False)
     file = download(tab.button("Borrow and download"))
     assert "has a seat of survey until" in laptop.borrow("import", file.path())
     tab.page.get_by_role("cell", name="Fay").wait_for()
@@ -42,19 +41,19 @@ def test_a_team_admin_borrows_and_returns_a_seat_and_only_the_vendor_writes_one_
     tab.fill("Return code", code)
     tab.confirm("Return seat")
     tab.sees("No borrowed seats")
-
-    tab.press("Return a seat")
-    tab.fill("Return code", code)
-    tab.press("Return seat")
-    tab.dialog.get_by_text("was already returned").wait_for()
-    tab.inspect("returned-before", axe=False)
-    assert "was already returned" in server.run("license", "return", code)
     server.must("PUT", f"/licenses/{license['id']}/rules", {"rules": []})
 
     # The longest loan, by a clock that is a minute ahead of the cluster's.
     end = datetime.now(UTC) + timedelta(days=7, minutes=1)
     loan = {"request": laptop.borrow("request"), "until": end.isoformat(timespec="milliseconds")}
     server.must("POST", f"/licenses/{license['id']}/borrow", loan)
+
+    tab.refresh_until_visible(tab.button("Return a seat"))
+    tab.press("Return a seat")
+    tab.fill("Return code", code)
+    tab.press("Return seat")
+    tab.dialog.get_by_text("was already returned").wait_for()
+    assert "was already returned" in server.run("license", "return", code)
 
     vendor = open_tab()
     vendor.open_with_token(f"{server.url}/licenses/{license['id']}", server.token)

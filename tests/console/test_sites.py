@@ -200,8 +200,6 @@ def test_a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_aft
     inspect(at_vendor, "vendor", "A renewal for Acme was refused")
 
     assert run(site, "grant install", save(at_vendor, "Allow and renew"))["grant"]["serial"] == 2
-    [moved] = run(site, "audit list --command extend_license")["items"]
-    assert (moved["actor_name"], "before" in moved["changes"][0]) == ("A new grant", False)
     at_vendor.text("A renewal for Acme was refused").wait_for(state="detached")
     with at_vendor.page.expect_download() as evidence:
         at_vendor.button("refused as restored").click()

@@ -46,12 +46,17 @@ def test_both_sides_name_a_dropped_license_and_ask_first(world: World) -> None:
     assert answering(site, "grant install 2.grant", "y").returncode == 0
     shown = site.said("grant status -o table")
     assert "Design (suspended)" in shown and "No pools yet" not in shown
+    [ended] = site.usher("audit list --event ended")["items"]
+    assert ended["actor_name"] == "A new grant"
     assert "Design (cad:pro)" in " ".join(site.shell("usher status -o table").stdout.split())
 
     site.usher("grant renew --out 3.request")
     vendor.usher(f"grant issue 3.request --add-license {pro['id']} --out 3.grant")
     assert "will be covered again: Design" in site.said("grant install 3.grant")
     assert len(site.usher("grant status")["grant"]["licenses"]) == 2
+    # The pool had the first grant's end, which its record does not state.
+    [moved] = site.usher("audit list --command extend_license")["items"]
+    assert moved["actor_name"] == "A new grant" and "before" not in moved["changes"][0]
 
     vendor.usher(f"license suspend {pro['id']} --reason unpaid")
     site.usher("grant renew --out 4.request")
