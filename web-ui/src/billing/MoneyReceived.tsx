@@ -5,11 +5,10 @@ import { useState } from 'react';
 import type { Schemas } from '../api/client';
 import { monthName } from '../format/invoice';
 import { decimalsOf, money, sumText } from '../format/price';
-import { BARS_HEIGHT, Bars } from '../plots/Bars';
-import { Plot } from '../plots/Plot';
+import { BarPlot } from '../plots/Bars';
 import { Figure } from '../ui/Figure';
 import { Panel } from '../ui/PageLayout';
-import { type Column, Table } from '../ui/Table';
+import type { Column } from '../ui/Table';
 
 type Received = Schemas['Received'];
 type Month = Schemas['ReceivedMonth'];
@@ -120,20 +119,14 @@ function Months({ currency, months }: Received) {
     ({ of, name }): Column<Month> => ({ label: name, align: 'right', cell: (month) => money(month[of], currency) }),
   );
   return (
-    <Plot
+    <BarPlot
       label={`Money received by month. ${money(sumOf(months, 'total'), currency)} in 12 months.`}
-      height={BARS_HEIGHT}
       legend={kinds.map(({ of, name }) => ({ of, text: name }))}
-      table={() => (
-        <Table
-          label="Money received by month"
-          rows={[...months].reverse()}
-          id={({ month }) => month}
-          columns={[{ label: 'Month', cell: ({ month }) => monthName(month) }, ...amounts]}
-        />
-      )}
-    >
-      {(width) => <Bars bars={bars} width={width} tickText={(tick) => axis.format(tick)} />}
-    </Plot>
+      name="Money received by month"
+      rows={[...months].reverse()}
+      columns={[{ label: 'Month', cell: ({ month }) => monthName(month) }, ...amounts]}
+      bars={bars}
+      tickText={(tick) => axis.format(tick)}
+    />
   );
 }

@@ -4,10 +4,9 @@ import { type ActivationDays, statisticQuery } from '../api/analytics';
 import { quantity } from '../format/refusal';
 import { DAY, dateInputValue, dateText, startOfDay } from '../format/time';
 import { UTC } from '../format/timeZone';
-import { BARS_HEIGHT, Bars, shortDay } from '../plots/Bars';
-import { Plot } from '../plots/Plot';
+import { BarPlot, shortDay } from '../plots/Bars';
 import { QueryResult } from '../ui/QueryResult';
-import { type Column, Table } from '../ui/Table';
+import type { Column } from '../ui/Table';
 
 export function ActivationsPlot({ license, days }: { license: string; days: number }) {
   const from = startOfDay(dateInputValue(new Date(Date.now() - (days - 1) * DAY * 1000).toISOString(), UTC), UTC);
@@ -32,20 +31,13 @@ function Days({ days, converted }: ActivationDays) {
     { label: 'In use', align: 'right', cell: ({ in_use }) => in_use },
   ];
   return (
-    <Plot
+    <BarPlot
       label={`${isTrial ? 'New trials' : 'Activated computers'} per day. ${changes}.`}
-      height={BARS_HEIGHT}
       legend={[{ of: 'peak', text: `${isTrial ? 'New trials' : 'Computers in use'}. In this period: ${changes}` }]}
-      table={() => (
-        <Table
-          label="Computers per day"
-          rows={days}
-          id={({ day }) => day}
-          columns={columns.slice(0, isTrial ? 2 : undefined)}
-        />
-      )}
-    >
-      {(width) => <Bars bars={bars} width={width} />}
-    </Plot>
+      name="Computers per day"
+      rows={days}
+      columns={columns.slice(0, isTrial ? 2 : undefined)}
+      bars={bars}
+    />
   );
 }

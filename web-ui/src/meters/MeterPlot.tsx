@@ -1,9 +1,7 @@
 // The use of a meter on each of the last days.
 import { dateText } from '../format/time';
 import { UTC } from '../format/timeZone';
-import { BARS_HEIGHT, Bars, shortDay } from '../plots/Bars';
-import { Plot } from '../plots/Plot';
-import { Table } from '../ui/Table';
+import { BarPlot, shortDay } from '../plots/Bars';
 import type { Meter } from './queries';
 import { grouped } from './text';
 
@@ -19,23 +17,17 @@ export function MeterPlot({ meter: { name, days } }: { meter: Meter }) {
     title: `${dateText(at, UTC)}: ${grouped(used)}`,
   }));
   return (
-    <Plot
+    <BarPlot
       label={`Use of ${name} per day, ${summary}.`}
-      height={BARS_HEIGHT}
       legend={[{ of: 'peak', text: `Use per day in UTC, ${summary}` }]}
-      table={() => (
-        <Table
-          label={`Use of ${name} per day`}
-          rows={days.toReversed()}
-          id={({ at }) => at}
-          columns={[
-            { label: 'Day', cell: ({ at }) => dateText(at, UTC) },
-            { label: 'Used', align: 'right', cell: ({ used }) => grouped(used) },
-          ]}
-        />
-      )}
-    >
-      {(width) => <Bars bars={bars} width={width} tickText={compact.format} />}
-    </Plot>
+      name={`Use of ${name} per day`}
+      rows={days.toReversed()}
+      columns={[
+        { label: 'Day', cell: ({ at }) => dateText(at, UTC) },
+        { label: 'Used', align: 'right', cell: ({ used }) => grouped(used) },
+      ]}
+      bars={bars}
+      tickText={compact.format}
+    />
   );
 }

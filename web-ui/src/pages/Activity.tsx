@@ -226,6 +226,15 @@ function Actor({ id, name }: { id: string; name?: string | null }) {
   return <Link to={id.startsWith('per_') ? '/people' : '/tokens'}>{name}</Link>;
 }
 
+/** The page of each kind of id. */
+const PAGES = {
+  lic: '/licenses/$id',
+  cus: '/customers/$id',
+  prd: '/products/$id',
+  per: '/people',
+  tok: '/tokens',
+} as const;
+
 /** The object of a record, by name if it still exists. */
 function about({ license, subject, about_name, command }: Record) {
   const id = license ?? subject;
@@ -233,34 +242,12 @@ function about({ license, subject, about_name, command }: Record) {
   if (!id || id.startsWith('lgn_')) return null;
   if (command?.endsWith('_node')) return id;
   if (!about_name) return <ShortId value={id} />;
-  switch (id.slice(0, 3)) {
-    case 'lic':
-      return (
-        <Link to="/licenses/$id" params={{ id }}>
-          {about_name}
-        </Link>
-      );
-    case 'cus':
-      return (
-        <Link to="/customers/$id" params={{ id }}>
-          {about_name}
-        </Link>
-      );
-    case 'prd':
-      return (
-        <Link to="/products/$id" params={{ id }}>
-          {about_name}
-        </Link>
-      );
-    case 'pln':
-      return <PlanLink id={id} name={about_name} />;
-    case 'per':
-      return <Link to="/people">{about_name}</Link>;
-    case 'tok':
-      return <Link to="/tokens">{about_name}</Link>;
-    default:
-      return <Link to="/settings">{about_name}</Link>;
-  }
+  if (id.startsWith('pln_')) return <PlanLink id={id} name={about_name} />;
+  return (
+    <Link to={PAGES[id.slice(0, 3) as keyof typeof PAGES] ?? '/settings'} params={{ id }}>
+      {about_name}
+    </Link>
+  );
 }
 
 /** Links a plan to the page of its product, because plans have no page. */

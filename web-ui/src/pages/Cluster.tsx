@@ -109,6 +109,7 @@ function Nodes({ view, mayChange }: { view: Cluster; mayChange: boolean }) {
   const asked = (name: 'lead' | 'remove') => view.nodes.find(({ id }) => dialog === `${name}:${id}`);
   const [led, removed] = [asked('lead'), asked('remove')];
   const alone = hasNoLeader(view);
+  const ownLag = told(({ last_log }) => behind(view.last_log, last_log));
   const role = ({ id, role, replaces }: Node) => (
     <Status tone={!alone && (role === 'voter' || role === 'leader') ? 'good' : 'quiet'}>
       {role === 'leader' && alone ? 'former leader' : role}
@@ -131,44 +132,17 @@ function Nodes({ view, mayChange }: { view: Cluster; mayChange: boolean }) {
             ),
           },
           { label: 'Role', cell: role },
-          { label: 'State', cell: ({ id }) => <Told id={id}>{answersOf}</Told> },
+          { label: 'State', cell: told(answersOf) },
           {
             label: 'Lag',
             align: 'right',
-            cell: ({ id, lag }) =>
-              lag == null || alone ? (
-                <Told id={id}>{({ last_log }) => behind(view.last_log, last_log)}</Told>
-              ) : (
-                entries(lag)
-              ),
+            cell: (node) => (node.lag == null || alone ? ownLag(node) : entries(node.lag)),
           },
-          {
-            label: 'Clock',
-            cell: ({ id }) => <Told id={id}>{({ clock_offset_ms }) => clockOf(clock_offset_ms)}</Told>,
-          },
-          {
-            label: 'Disk free',
-            align: 'right',
-            cell: ({ id }) => <Told id={id}>{({ disk_free_bytes }) => diskOf(disk_free_bytes)}</Told>,
-          },
-          {
-            label: 'Log size',
-            align: 'right',
-            wide: true,
-            cell: ({ id }) => <Told id={id}>{({ log_bytes }) => sizeText(log_bytes)}</Told>,
-          },
-          { label: 'Version', cell: ({ id }) => <Told id={id}>{({ version }) => version ?? null}</Told> },
-          {
-            label: 'Certificate expires',
-            wide: true,
-            cell: ({ id }) => (
-              <Told id={id}>
-                {({ certified_until }) =>
-                  certified_until && isCertified(certified_until) ? dateText(certified_until, UTC) : null
-                }
-              </Told>
-            ),
-          },
+          { label: 'Clock', cell: told(clockOf) },
+          { label: 'Disk free', align: 'right', cell: told(diskOf) },
+          { label: 'Log size', align: 'right', wide: true, cell: told(({ log_bytes }) => sizeText(log_bytes)) },
+          { label: 'Version', cell: told(({ version }) => version) },
+          { label: 'Certificate expires', wide: true, cell: told(certificateOf) },
           ...(mayChange
             ? [
                 {
@@ -213,6 +187,11 @@ function Told({ id, children }: { id: number; children: (facts: NodeFacts) => Re
   return children(facts.data) ?? <span className="dim">–</span>;
 }
 
+const told = (show: (facts: NodeFacts) => React.ReactNode) => (node: Node) => <Told id={node.id}>{show}</Told>;
+
+const certificateOf = ({ certified_until: until }: NodeFacts) =>
+  until && isCertified(until) ? dateText(until, UTC) : null;
+
 function answersOf({ answers, sealed }: NodeFacts) {
   if (!answers) return <Status tone="bad">does not respond</Status>;
   if (!sealed) return <Status tone="good">up</Status>;
@@ -231,7 +210,7 @@ const behind = (ours: number, theirs: number | null | undefined) =>
 /** Smaller clock offsets are ignored, because the request's latency can explain them. */
 const CLOCK_OFF_MS = 1000;
 
-function clockOf(offset: number | null | undefined) {
+function clockOf({ clock_offset_ms: offset }: NodeFacts) {
   if (offset == null) return null;
   if (Math.abs(offset) < CLOCK_OFF_MS) return <span title={`${offset} ms`}>in sync</span>;
   return <Status tone="warn">{`${(Math.abs(offset) / 1000).toFixed(1)} s ${offset > 0 ? 'fast' : 'slow'}`}</Status>;
@@ -239,7 +218,7 @@ function clockOf(offset: number | null | undefined) {
 
 const DISK_LOW = 2 * 2 ** 30;
 
-function diskOf(free: number | null | undefined) {
+function diskOf({ disk_free_bytes: free }: NodeFacts) {
   if (free == null) return null;
   return free < DISK_LOW ? <Status tone="bad">{sizeText(free)}</Status> : sizeText(free);
 }

@@ -1,8 +1,8 @@
 // The bars of a plot over days or months.
-import { Grid } from './Plot';
+import { Grid, Plot, type PlotProps } from './Plot';
 import { labelCount, ticks, topOf } from './scale';
 
-export const BARS_HEIGHT = 200;
+const HEIGHT = 200;
 const TOP = 10;
 const BOTTOM = 26;
 /** The width of a character on an axis. */
@@ -24,11 +24,21 @@ export const shortDay = (day: string) => dayAndMonth.format(new Date(day));
 
 const widthOf = (texts: string[]) => Math.max(0, ...texts.map(({ length }) => length)) * CHARACTER;
 
-export function Bars(props: { bars: Bar[]; width: number; tickText?: (tick: number) => string }) {
+type BarsProps = { bars: Bar[]; tickText?: (tick: number) => string };
+
+export function BarPlot<Row>(props: PlotProps<Row> & BarsProps) {
+  return (
+    <Plot {...props} height={HEIGHT}>
+      {(width) => <Bars {...props} width={width} />}
+    </Plot>
+  );
+}
+
+function Bars(props: BarsProps & { width: number }) {
   const { bars, width, tickText = (tick) => tick.toLocaleString('en') } = props;
   const top = topOf(bars.map(({ value }) => value));
   const left = widthOf(ticks(top).map(tickText)) + 12;
-  const y = (value: number) => TOP + (BARS_HEIGHT - TOP - BOTTOM) * (1 - value / top);
+  const y = (value: number) => TOP + (HEIGHT - TOP - BOTTOM) * (1 - value / top);
   const places = Math.max(7, bars.length);
   const step = (width - left) / places;
   const every = Math.ceil(places / labelCount(width - left, widthOf(bars.map(({ label }) => label)) * 1.6, 12));
@@ -54,7 +64,7 @@ export function Bars(props: { bars: Bar[]; width: number; tickText?: (tick: numb
             ))}
             {/* Counted from the end, so that the newest bar has a label. */}
             {(bars.length - 1 - place) % every === 0 && (
-              <text x={x + step * 0.35} y={BARS_HEIGHT - 8} textAnchor="middle">
+              <text x={x + step * 0.35} y={HEIGHT - 8} textAnchor="middle">
                 {label}
               </text>
             )}

@@ -2,7 +2,6 @@
 
 import type { Curve } from '../api/analytics';
 import { isUnlimited, seatNumber } from '../format/seats';
-import { Table } from '../ui/Table';
 import { Grid, Plot } from './Plot';
 import { labelCount, ticks, topOf } from './scale';
 
@@ -27,17 +26,12 @@ export function CurvePlot({ curve: { items, capacity } }: { curve: Curve }) {
         { of: 'peak', text: 'At least this many seats were in use' },
         { of: 'capacity', text: `Capacity, ${seatNumber(capacity)}` },
       ]}
-      table={() => (
-        <Table
-          label="Usage by share of time"
-          rows={items}
-          id={({ seats }) => seats}
-          columns={[
-            { label: 'Seats', cell: ({ seats }) => `${seats} or more` },
-            { label: 'Share of the time', align: 'right', cell: ({ share }) => percent.format(share) },
-          ]}
-        />
-      )}
+      name="Usage by share of time"
+      rows={items}
+      columns={[
+        { label: 'Seats', cell: ({ seats }) => `${seats} or more` },
+        { label: 'Share of the time', align: 'right', cell: ({ share }) => percent.format(share) },
+      ]}
     >
       {(width) => {
         const x = (share: number) => LEFT + (width - LEFT) * share;

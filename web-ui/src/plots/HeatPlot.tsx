@@ -1,7 +1,6 @@
 // Heat map of seats in use by hour of the week.
 import type { HeatMap } from '../api/analytics';
 import { quantity } from '../format/refusal';
-import { Table } from '../ui/Table';
 import { Plot } from './Plot';
 
 const DAYS = ['Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday', 'Sunday'];
@@ -32,19 +31,14 @@ export function HeatPlot({ heat: { items } }: { heat: HeatMap }) {
         ...(items.some(({ mean }) => mean == null) ? [{ of: 'unknown', text: 'Not in this period' }] : []),
         { of: 'refused', text: 'Refusals' },
       ]}
-      table={() => (
-        <Table
-          label="Hours of the week"
-          rows={items.filter(({ peak }) => (peak ?? 0) > 0)}
-          id={({ weekday, hour }) => weekday * 24 + hour}
-          columns={[
-            { label: 'Hour', cell: ({ weekday, hour }) => `${dayOf(weekday)} ${hourOf(hour)}` },
-            { label: 'Average', align: 'right', cell: ({ mean }) => (mean == null ? null : seats.format(mean)) },
-            { label: 'Peak', align: 'right', cell: ({ peak }) => peak },
-            { label: 'Refusals', align: 'right', cell: ({ refusals }) => refusals },
-          ]}
-        />
-      )}
+      name="Hours of the week"
+      rows={items.filter(({ peak }) => (peak ?? 0) > 0)}
+      columns={[
+        { label: 'Hour', cell: ({ weekday, hour }) => `${dayOf(weekday)} ${hourOf(hour)}` },
+        { label: 'Average', align: 'right', cell: ({ mean }) => (mean == null ? null : seats.format(mean)) },
+        { label: 'Peak', align: 'right', cell: ({ peak }) => peak },
+        { label: 'Refusals', align: 'right', cell: ({ refusals }) => refusals },
+      ]}
     >
       {(width) => {
         const cell = (width - LEFT) / 24;

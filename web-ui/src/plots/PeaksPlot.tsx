@@ -4,7 +4,6 @@ import { useState } from 'react';
 import type { Peaks } from '../api/analytics';
 import { quantity } from '../format/refusal';
 import { isUnlimited, seatNumber } from '../format/seats';
-import { Table } from '../ui/Table';
 import { Grid, Plot } from './Plot';
 import { labelCount, midnights, steps, ticks, topOf } from './scale';
 
@@ -37,20 +36,15 @@ export function PeaksPlot({ peaks: { items, from, to, gaps = [] } }: { peaks: Pe
         { of: 'capacity', text: `Capacity${last ? `, ${seatNumber(last.capacity)} now` : ''}` },
         { of: 'refused', text: 'Refusals' },
       ]}
-      table={() => (
-        <Table
-          label="Peak usage per hour"
-          rows={items.filter(({ peak, refused }) => peak > 0 || refused > 0).reverse()}
-          id={({ hour }) => hour}
-          columns={[
-            { label: 'Hour', cell: ({ hour }) => hourOf.format(new Date(hour)) },
-            { label: 'Peak', align: 'right', cell: ({ peak }) => peak },
-            { label: 'Capacity', align: 'right', cell: ({ capacity }) => seatNumber(capacity) },
-            { label: 'Refusals', align: 'right', cell: ({ refusals }) => refusals },
-            { label: 'Attempts', align: 'right', cell: ({ refused }) => refused },
-          ]}
-        />
-      )}
+      name="Peak usage per hour"
+      rows={items.filter(({ peak, refused }) => peak > 0 || refused > 0).reverse()}
+      columns={[
+        { label: 'Hour', cell: ({ hour }) => hourOf.format(new Date(hour)) },
+        { label: 'Peak', align: 'right', cell: ({ peak }) => peak },
+        { label: 'Capacity', align: 'right', cell: ({ capacity }) => seatNumber(capacity) },
+        { label: 'Refusals', align: 'right', cell: ({ refusals }) => refusals },
+        { label: 'Attempts', align: 'right', cell: ({ refused }) => refused },
+      ]}
     >
       {(width) => {
         const x = (time: number) => LEFT + ((width - LEFT) * (time - start)) / (end - start);

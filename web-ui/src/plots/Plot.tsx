@@ -1,21 +1,25 @@
 // The frame of every chart: responsive width, text for screen readers, legend, and the data as a table.
 import { useElementSize } from '@mantine/hooks';
 import { type ReactNode, useState } from 'react';
+import { type Column, Table } from '../ui/Table';
 
 interface Legend {
   of: string;
   text: ReactNode;
 }
 
-export function Plot(props: {
+export interface PlotProps<Row> {
   /** The chart in one sentence, for screen readers. */
   label: string;
-  height: number;
   legend?: Legend[];
-  /** The data as a table; rendered when it is opened. */
-  table: () => ReactNode;
-  children: (width: number) => ReactNode;
-}) {
+  /** The name of the table that has the same data. */
+  name: string;
+  rows: Row[];
+  columns: Column<Row>[];
+}
+
+export function Plot<Row>(props: PlotProps<Row> & { height: number; children: (width: number) => ReactNode }) {
+  const { name, rows, columns } = props;
   const { ref, width } = useElementSize();
   const [open, setOpen] = useState(false);
   const wide = Math.max(Math.floor(width), 240);
@@ -49,7 +53,7 @@ export function Plot(props: {
         {open && (
           // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll it
           <section className="plot-table" tabIndex={0} aria-label={`${props.label} As a table.`}>
-            {props.table()}
+            <Table label={name} rows={rows} columns={columns} id={(row) => rows.indexOf(row)} />
           </section>
         )}
       </details>

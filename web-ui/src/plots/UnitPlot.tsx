@@ -2,7 +2,6 @@
 import type { Schemas } from '../api/client';
 import { dateText } from '../format/time';
 import { UTC } from '../format/timeZone';
-import { Table } from '../ui/Table';
 import { shortDay } from './Bars';
 import { Grid, Plot } from './Plot';
 import { labelCount, ticks, topOf } from './scale';
@@ -26,24 +25,19 @@ export function UnitPlot({ usage: { unit, days, peak, amount } }: { usage: Schem
         { of: 'left', text: 'Peak' },
         { of: 'capacity', text: `Amount${amount == null ? '' : `, ${decimal.format(amount)} now`}` },
       ]}
-      table={() => (
-        <Table
-          label={`Use of ${unit} per day`}
-          rows={days}
-          id={({ day }) => day}
-          columns={[
-            { label: 'Day', cell: ({ day }) => dateText(day, UTC) },
-            {
-              label: 'Amount',
-              align: 'right',
-              cell: (day) => (day.amount == null ? null : decimal.format(day.amount)),
-            },
-            { label: 'Peak', align: 'right', cell: (day) => decimal.format(day.peak) },
-            { label: 'Average', align: 'right', cell: ({ mean }) => decimal.format(mean) },
-            { label: 'Refusals', align: 'right', cell: ({ refusals }) => refusals },
-          ]}
-        />
-      )}
+      name={`Use of ${unit} per day`}
+      rows={days}
+      columns={[
+        { label: 'Day', cell: ({ day }) => dateText(day, UTC) },
+        {
+          label: 'Amount',
+          align: 'right',
+          cell: (day) => (day.amount == null ? null : decimal.format(day.amount)),
+        },
+        { label: 'Peak', align: 'right', cell: (day) => decimal.format(day.peak) },
+        { label: 'Average', align: 'right', cell: ({ mean }) => decimal.format(mean) },
+        { label: 'Refusals', align: 'right', cell: ({ refusals }) => refusals },
+      ]}
     >
       {(width) => {
         const step = (width - left) / Math.max(7, days.length);

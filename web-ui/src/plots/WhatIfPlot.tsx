@@ -1,7 +1,6 @@
 // How many refusals more seats would have avoided.
 import type { WhatIf } from '../api/analytics';
 import { quantity } from '../format/refusal';
-import { Table } from '../ui/Table';
 import { Grid, Plot } from './Plot';
 import { labelCount, ticks, topOf } from './scale';
 
@@ -26,18 +25,13 @@ export function WhatIfPlot({ whatIf: { items, refusals } }: { whatIf: WhatIf }) 
         { of: 'peak', text: 'Avoided' },
         { of: 'left', text: 'Not avoided' },
       ]}
-      table={() => (
-        <Table
-          label="Refusals with more seats"
-          rows={items}
-          id={({ seats }) => seats}
-          columns={[
-            { label: 'More seats', cell: ({ seats }) => `+${seats}` },
-            { label: 'Avoided', align: 'right', cell: ({ avoided }) => avoided },
-            { label: 'Not avoided', align: 'right', cell: ({ left }) => left },
-          ]}
-        />
-      )}
+      name="Refusals with more seats"
+      rows={items}
+      columns={[
+        { label: 'More seats', cell: ({ seats }) => `+${seats}` },
+        { label: 'Avoided', align: 'right', cell: ({ avoided }) => avoided },
+        { label: 'Not avoided', align: 'right', cell: ({ left }) => left },
+      ]}
     >
       {(width) => {
         const y = (count: number) => TOP + (HEIGHT - TOP - BOTTOM) * (1 - count / top);

@@ -48,7 +48,7 @@ export function ChargebackPanel({ license, asked: period }: { license: License; 
       />
       <Group align="start" gap="sm" mb="sm">
         <SegmentedControl
-          mt={24}
+          mt={21}
           size="xs"
           aria-label="Group by"
           data={Object.entries(NAMES).map(([value, label]) => ({ value, label }))}

@@ -5,12 +5,10 @@ import { gapsText } from '../../format/gaps';
 import { quantity } from '../../format/refusal';
 import { dateText } from '../../format/time';
 import { UTC } from '../../format/timeZone';
-import { BARS_HEIGHT, Bars, shortDay } from '../../plots/Bars';
-import { Plot } from '../../plots/Plot';
+import { BarPlot, shortDay } from '../../plots/Bars';
 import { Figure } from '../../ui/Figure';
 import { Panel } from '../../ui/PageLayout';
 import { Status } from '../../ui/Status';
-import { Table } from '../../ui/Table';
 
 export function DailyPeaks({ summary: { all, counted_from, days, gaps } }: { summary: Summary }) {
   if (!days.some(({ peak }) => peak > 0)) return null;
@@ -37,24 +35,17 @@ export function DailyPeaks({ summary: { all, counted_from, days, gaps } }: { sum
         </Figure>
       </div>
       {gaps && <Status tone="warn">{gapsText(gaps)}</Status>}
-      <Plot
+      <BarPlot
         label={`Peak usage per day. The highest is ${quantity(all.peak_30_days, 'seat')}.`}
-        height={BARS_HEIGHT}
         legend={[{ of: 'peak', text: 'Peak seats in use, summed over licenses' }]}
-        table={() => (
-          <Table
-            label="Peak usage per day"
-            rows={[...days].reverse()}
-            id={({ day }) => day}
-            columns={[
-              { label: 'Day', cell: ({ day }) => dateText(day, UTC) },
-              { label: 'Peak', align: 'right', cell: ({ peak }) => peak },
-            ]}
-          />
-        )}
-      >
-        {(width) => <Bars bars={bars} width={width} />}
-      </Plot>
+        name="Peak usage per day"
+        rows={[...days].reverse()}
+        columns={[
+          { label: 'Day', cell: ({ day }) => dateText(day, UTC) },
+          { label: 'Peak', align: 'right', cell: ({ peak }) => peak },
+        ]}
+        bars={bars}
+      />
     </Panel>
   );
 }
