@@ -122,7 +122,7 @@ export function RuleForm(props: { license: License; rules: Rules; place?: number
         It matches a request with any of these values, or everyone if you enter none. Press Enter between values. One{' '}
         <code>*</code> in a name stands for any characters.
       </Text>
-      {base.groups.length > 0 && (
+      {base.groups.length + form.values.groups.length > 0 && (
         <MultiSelect label="Groups" data={base.groups.map(({ name }) => name)} {...form.getInputProps('groups')} />
       )}
       <MatchInputs form={form} />
