@@ -1,5 +1,6 @@
 //! `usher batch`: keys for resellers and bundles.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
@@ -164,6 +165,9 @@ const KIND: Kind<Batch> = Kind {
         ("used", |item| cell(item.counts().used())),
         ("redeemed", |item| cell(item.counts().redeemed())),
         ("suspended or revoked", |item| cell(item.counts().suspended())),
+        ("not fetched yet", |item| {
+            cell(item.preview().keys().get("missing").copied())
+        }),
         ("created", |item| minute(item.created_at())),
     ],
     none: "There are no batches.",
@@ -184,6 +188,12 @@ impl Noun {
             Verb::Create(create) => {
                 create.keys.check_file()?;
                 let batch = client.call(api::create_batch(&create.body())).await?;
+                if batch.existed() == Some(true) {
+                    remark(&format!(
+                        "This batch exists already, since {}. These are its keys. For new keys, choose another name.",
+                        minute(batch.created_at()).as_text()
+                    ));
+                }
                 return create.keys.write(&client, output, &batch).await;
             }
             Verb::Keys(keys) => {
@@ -197,23 +207,19 @@ impl Noun {
                 let loss = format!(
                     "Unused keys that stop working: {}. A key that was sold but not yet used is among them. \
                      `usher batch reinstate {name}` undoes this.",
-                    text(batch.counts().unused())
+                    text(batch.preview().suspend())
                 );
-                if batch.counts().unused() != Some(0) {
+                if batch.preview().suspend() != Some(0) {
                     Consequence::of_loss(loss).confirm(consent)?;
                 }
-                pages(&batch, "Suspending", async |from| {
-                    Ok(client.call(api::suspend_batch(&name, from)).await?)
-                })
-                .await?;
+                let suspend = async |from: &Value| Ok(client.call(api::suspend_batch(&name, from)).await?);
+                report_changed("suspended", &pages(&batch, "Suspending", suspend).await?);
                 name
             }
             Verb::Reinstate { name } => {
                 let batch = client.call(api::get_batch(&name)).await?;
-                pages(&batch, "Reinstating", async |from| {
-                    Ok(client.call(api::reinstate_batch(&name, from)).await?)
-                })
-                .await?;
+                let reinstate = async |from: &Value| Ok(client.call(api::reinstate_batch(&name, from)).await?);
+                report_changed("reinstated", &pages(&batch, "Reinstating", reinstate).await?);
                 name
             }
         };
@@ -256,9 +262,11 @@ impl Keys {
             .iter()
             .flat_map(BatchProgress::keys)
             .collect();
-        let rows = keys.iter().map(|it| vec![text(it.license_key()), it.license_id()]);
+        let rows = keys
+            .iter()
+            .map(|it| vec![text(it.license_key()), it.license_id(), it.status()]);
         let csv = spreadsheet::write(
-            std::iter::once(vec!["Key".to_owned(), "Id".to_owned()])
+            std::iter::once(["Key", "Id", "Status"].map(str::to_owned).to_vec())
                 .chain(rows)
                 .collect::<Vec<_>>(),
         );
@@ -277,8 +285,15 @@ impl Keys {
         } else {
             write_out(&csv)?;
         }
-        let replaced = keys.iter().filter(|it| it.license_key().is_none()).count();
-        if replaced > 0 {
+        let mut statuses = BTreeMap::<String, u32>::new();
+        for key in &keys {
+            *statuses.entry(key.status()).or_default() += 1;
+        }
+        if statuses.keys().any(|status| status != "unused") {
+            let counts = Vec::from_iter(statuses.iter().map(|(status, count)| format!("{count} {status}")));
+            remark(&format!("Not all keys can be sold: {}.", counts.join(", ")));
+        }
+        if let Some(replaced) = statuses.get("replaced") {
             remark(&format!("Rows without a key, because it was replaced: {replaced}."));
         }
         if batch.redeemable() != Some(true) {
@@ -288,6 +303,11 @@ impl Keys {
         }
         Ok(())
     }
+}
+
+fn report_changed(done: &str, pages: &[BatchProgress]) {
+    let changed: u64 = pages.iter().filter_map(BatchProgress::changed).sum();
+    remark(&format!("Keys {done}: {changed}."));
 }
 
 /// Makes a call for each page of a batch, and shows the progress.

@@ -70,16 +70,23 @@ def test_suspending_a_batch_spares_used_and_redeemed_keys(usher: OneNode, relay:
     assert acquire(usher, used["license_key"]) == "granted"
     redeem(usher, relay, redeemed, "ann@example.com")
     usher.must("POST", f"/licenses/{abused['license_id']}/suspend", {"reason": "abuse"})
+    assert usher.must("GET", "/batches/spring")["preview"]["suspend"] == 2
     assert usher.must("POST", "/batches/spring/suspend")["changed"] == 2
     assert usher.must("GET", "/batches/spring")["counts"] == {"unused": 0, "used": 1, "redeemed": 1, "suspended": 3}
     assert usher.must("POST", f"/licenses/{refunded['license_id']}/suspend", {"reason": "refund"})["reason"] == "refund"
     assert acquire(usher, unused["license_key"]) == "LICENSE_SUSPENDED"
+    usher.must("POST", f"/licenses/{used['license_id']}/rotate-key", {})
+    statuses = [key["status"] for key in usher.must("POST", "/batches/spring/keys")["keys"]]
+    assert statuses == ["replaced", "redeemed", "suspended", "suspended", "suspended"]
+    preview = {"keys": {"replaced": 1, "redeemed": 1, "suspended": 3}, "suspend": 0, "reinstate": 1}
+    assert usher.must("GET", "/batches/spring")["preview"] == preview
     assert usher.must("POST", "/batches/spring/reinstate")["changed"] == 1
     assert [acquire(usher, key["license_key"]) for key in keys[1:]] == ["granted"] * 2 + ["LICENSE_SUSPENDED"] * 2
 
 
 def test_suspended_batch_creates_no_further_keys(usher: OneNode, relay: Relay) -> None:
     batch(usher, relay, count=501)
+    assert usher.must("GET", "/batches/spring")["preview"]["keys"] == {"unused": 500, "missing": 1}
     usher.must("POST", "/batches/spring/suspend")
     assert usher.call("POST", "/batches/spring/keys", {"from": 500}).status == 409
     usher.must("POST", "/batches/spring/reinstate")
@@ -408,6 +415,29 @@ def test_command_line_shows_counts_and_what_is_redeemable(binary: Path, usher: O
     assert "any of its users" in shell(binary, usher, f"usher license update {license} --seats 9 || true").stderr
     warnings = [shell(binary, usher, "usher batch suspend spring").stderr for _ in range(2)]
     assert ["stop working" in text for text in warnings] == [True, False]
+
+
+def test_command_line_says_that_a_batch_exists_and_traces_a_replaced_key(binary: Path, usher: OneNode) -> None:
+    create = "usher batch create spring --plan coditect:pro --customer EXAMPLE-1 --count 2"
+    first = shell(binary, usher, create)
+    key, license, status = first.stdout.splitlines()[1].split(",")
+    assert (status, "exists already" in first.stderr) == ("unused", False)
+    for _ in range(2):
+        usher.must("POST", f"/licenses/{license}/rotate-key", {})
+    again = shell(binary, usher, create)
+    assert "exists already" in again.stderr and "1 replaced, 1 unused" in again.stderr
+    assert again.stdout.splitlines()[1] == f",{license},replaced"
+    for command in (f"usher license list --search {key}", f"usher license revoke {key} --reason leak --yes || true"):
+        assert re.search(f"{key[-5:]} of {license} .* was replaced on", shell(binary, usher, command).stderr)
+    assert usher.must("GET", f"/licenses/{license}")["status"] == "active"
+
+
+def test_a_resellers_totals_count_only_the_keys_that_are_in_use(usher: OneNode, relay: Relay) -> None:
+    key = batch(usher, relay)[0]
+    assert acquire(usher, key["license_key"]) == "granted"
+    reseller = usher.must("GET", "/batches/spring")["customer_id"]
+    holding = usher.must("GET", f"/customers/{reseller}")["holding"]
+    assert (holding["licenses"], holding["in_use"], holding["limit"]) == (3, 1, 1)
 
 
 def test_use_of_a_redeemable_key_is_data_of_its_buyer_and_not_of_the_reseller(usher: OneNode, relay: Relay) -> None:

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ledger::seat::held_for;
 use ledger::time::Span;
 use raft::Cluster;
 use tokio::time::{Instant, sleep};
@@ -27,15 +28,18 @@ pub(super) async fn run((cluster, metrics): (Cluster, Arc<Metrics>)) {
 }
 
 /// Returns the longest time since a live session's last heartbeat, and the longest time that a session is past its
-/// deadline. The first value ignores loans, which need no heartbeats.
+/// deadline. The first value ignores loans, which need no heartbeats. It ends at the plan's ttl: the seat is then free
+/// although the session may wait for the next tick, and time without a leader does not count.
 async fn longest(cluster: &Cluster) -> (Span, Span) {
     let (mut silence, mut delay, mut after) = (Span::default(), Span::default(), None);
     loop {
         let mut count = 0;
         cluster.ledger(|ledger| {
             for session in ledger.sessions(after).take(SESSIONS_PER_LOCK) {
-                if ledger.loan(session.no).is_none() {
-                    silence = silence.max(ledger.at().since(session.beat_at));
+                let silent = ledger.at().since(session.beat_at);
+                if silent > silence && ledger.loan(session.no).is_none() {
+                    let plan = ledger.license(session.license).and_then(|it| ledger.plan(it.plan));
+                    silence = silence.max(plan.map_or(silent, |plan| silent.min(held_for(&plan.terms))));
                 }
                 delay = delay.max(ledger.session_time().since(session.deadline));
                 after = Some(session.no);

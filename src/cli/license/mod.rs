@@ -268,12 +268,29 @@ impl Which {
         let Some(key) = key.filter(|key| !key.reveal().starts_with("lic_")) else {
             return Ok(());
         };
-        let found = with_key(client, &key).await?;
-        self.license = found
-            .ok_or_else(|| anyhow!("no license has this key; the key may have been rotated"))?
-            .id();
+        let Some(found) = with_key(client, &key).await? else {
+            let trace = replaced(client, &key).await?;
+            let trace = trace.unwrap_or_else(|| "the key may have been rotated".to_owned());
+            return Err(anyhow!("no license has this key; {trace}").into());
+        };
+        self.license = found.id();
         Ok(())
     }
+}
+
+/// Names the license that had a key with the same last characters, and when it got another.
+async fn replaced(client: &Client, key: &LicenseKey) -> Result<Option<String>, CallError> {
+    let hint = key.hint();
+    let licenses = all_items(client, api::list_licenses().with("search", Some(hint))).await?;
+    Ok(licenses.iter().find_map(|license: &License| {
+        let old = license.replaced_keys().into_iter().find(|old| old.key_hint() == hint)?;
+        Some(format!(
+            "the key …{hint} of {} ({}) was replaced on {}",
+            license.id(),
+            license.customer().name(),
+            super::cells::minute(old.replaced_at()).as_text()
+        ))
+    }))
 }
 
 /// The license that has this key.
@@ -326,8 +343,8 @@ struct List {
     #[arg(long, value_name = "TIME", value_parser = parse::ends_by)]
     ends_within: Option<parse::LicenseDate>,
 
-    /// Only licenses whose id, last key characters, customer name or reference contains this text; or the one with this
-    /// complete key
+    /// Only licenses whose id, last key characters, customer name, reference or address contains this text; or the one
+    /// with this complete key
     #[arg(long, value_name = "TEXT")]
     search: Option<String>,
 
@@ -396,6 +413,11 @@ impl List {
     async fn run(self, client: &Client, output: Output) -> Answered {
         let status = self.status.and_then(|status| status.to_possible_value());
         let key = searched_key(client, self.search.as_deref().unwrap_or_default()).await?;
+        if let Some(key) = &key
+            && let Some(trace) = replaced(client, key).await?
+        {
+            remark(&format!("Note: {trace}."));
+        }
         let call = api::list_licenses()
             .with("customer", self.customer)
             .with("product", self.product)

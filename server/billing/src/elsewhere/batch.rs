@@ -1,6 +1,7 @@
 //! A batch: a number of licenses of one plan under one customer. Their ids and keys are derived from the batch's name,
 //! its customer and their position, so the batch needs no list of them, and repeating any call gives the same keys.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ledger::Ledger;
@@ -16,6 +17,7 @@ use ledger::version::Feature;
 use ledger::write::Write;
 use serde::{Deserialize, Serialize};
 use usher_api::counting::LicenseKind;
+use usher_licenses::catalogue::license_status::Status;
 use usher_licenses::licenses::dates::{TermFrom, calendar_days};
 use usher_licenses::licenses::unused::is_unused;
 use usher_node::documents::{Document, id_of};
@@ -83,6 +85,41 @@ pub(super) struct Counts {
     redeemed: u32,
     /// They are suspended or revoked, and not redeemed.
     suspended: u32,
+}
+
+/// Whether a key of a batch works. Only `unused`, `used` and `redeemed` keys do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+#[schema(as = BatchKeyStatus)]
+pub(super) enum KeyStatus {
+    Unused,
+    Used,
+    Redeemed,
+    Suspended,
+    Revoked,
+    Expired,
+    /// The license has another key now.
+    Replaced,
+    /// The license does not exist until its key is fetched.
+    Missing,
+}
+
+/// What the calls for a batch would do now.
+#[derive(Debug, Default, Serialize, ToSchema)]
+#[schema(as = BatchPreview)]
+pub(super) struct Preview {
+    /// The number of keys with each `status` that a key can have. A status that no key has is omitted.
+    #[schema(value_type = BTreeMap<String, u32>)]
+    keys: BTreeMap<KeyStatus, u32>,
+    /// How many licenses suspending the batch would change.
+    suspend: u32,
+    /// How many licenses reinstating the batch would change.
+    reinstate: u32,
+}
+
+/// Whether a change of a batch's license counts as one. A license with another suspension keeps its status.
+pub(super) fn counts_as_changed(ledger: &Ledger, id: LicenseId) -> bool {
+    (ledger.license(id)).is_none_or(|it| matches!(ledger.suspended_for(it)[..], [] | [Cause::Batch]))
 }
 
 /// Whether a license is for one person. Any holder of its key may then redeem it.
@@ -175,6 +212,31 @@ impl Batch {
             Some(license) if license.status != LicenseStatus::Active => counts.suspended += 1,
             Some(_) if is_unused(ledger, id) => counts.unused += 1,
             Some(_) => counts.used += 1,
+        }
+    }
+
+    pub(super) fn key_status(&self, ledger: &Ledger, lookup: &LookupKey, id: LicenseId) -> KeyStatus {
+        let Some(license) = ledger.license(id) else {
+            return KeyStatus::Missing;
+        };
+        match Status::of(ledger, license) {
+            // Deriving a key takes long, and a license that never changed has its first one.
+            _ if license.version > 1 && key::current(lookup, ledger, id).is_none() => KeyStatus::Replaced,
+            Status::Suspended => KeyStatus::Suspended,
+            Status::Revoked => KeyStatus::Revoked,
+            Status::Expired => KeyStatus::Expired,
+            _ if self.is_redeemed(license) => KeyStatus::Redeemed,
+            _ if is_unused(ledger, id) => KeyStatus::Unused,
+            Status::Active | Status::NotStarted => KeyStatus::Used,
+        }
+    }
+
+    /// Adds a license to the preview, with the same rules as the calls.
+    pub(super) fn preview(&self, ledger: &Ledger, lookup: &LookupKey, id: LicenseId, preview: &mut Preview) {
+        *preview.keys.entry(self.key_status(ledger, lookup, id)).or_default() += 1;
+        if counts_as_changed(ledger, id) {
+            preview.suspend += u32::from(self.suspension(ledger, id).is_some());
+            preview.reinstate += u32::from(Self::reinstatement(ledger, id).is_some());
         }
     }
 

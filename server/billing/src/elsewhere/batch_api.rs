@@ -7,7 +7,6 @@ use ledger::Ledger;
 use ledger::command::Command;
 use ledger::id;
 use ledger::outcome::{Outcome, Rejection};
-use ledger::sale::Cause;
 use ledger::time::Span;
 use ledger::version::Feature;
 use raft::ProposeError;
@@ -30,7 +29,7 @@ use usher_licenses::licenses::dates::{TERM_SECONDS_MAX, TermFrom};
 use usher_node::documents::{self, Transaction};
 use utoipa::ToSchema;
 
-use super::batch::{Batch, BatchTerms, Counts, KeysFrom, is_personal};
+use super::batch::{Batch, BatchTerms, Counts, KeyStatus, KeysFrom, Preview, counts_as_changed, is_personal};
 use crate::api::state::BillingApi;
 use crate::api::{require_sellable, within};
 use crate::key;
@@ -128,10 +127,16 @@ pub(crate) struct BatchView {
     /// Only in the answer for one batch.
     #[serde(skip_serializing_if = "Option::is_none")]
     counts: Option<Counts>,
+    /// Only in the answer for one batch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    preview: Option<Preview>,
+    /// `true` if the call to create the batch found that it exists. Its keys are then not new. Omitted otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    existed: Option<bool>,
 }
 
 impl BatchView {
-    fn of(ledger: &Ledger, batch: Batch, counts: Option<Counts>) -> Option<Self> {
+    fn of(ledger: &Ledger, batch: Batch) -> Option<Self> {
         let (terms, plan) = (&batch.terms, ledger.plan(batch.terms.plan)?);
         Some(Self {
             plan_id: Id(plan.id),
@@ -147,7 +152,9 @@ impl BatchView {
             keys_from: batch.keys_from(),
             created_at: Timestamp(batch.created_at),
             name: batch.name,
-            counts,
+            counts: None,
+            preview: None,
+            existed: None,
         })
     }
 }
@@ -166,17 +173,26 @@ fn named(api: &BillingApi, name: &str) -> Result<Batch, ApiError> {
     stored.map(|stored| stored.value).ok_or_else(missing)
 }
 
-async fn shown(api: BillingApi, name: &str) -> Result<Resource<BatchView>, ApiError> {
+async fn shown(api: BillingApi, name: &str, existed: bool) -> Result<Resource<BatchView>, ApiError> {
     let batch = named(&api, name)?;
     let view = tokio::task::spawn_blocking(move || {
-        let mut counts = Counts::default();
+        let (mut counts, mut preview) = (Counts::default(), Preview::default());
         for first in (0..batch.terms.count).step_by(AT_ONCE as usize) {
             let ids = batch.licenses(api.lookup(), first..first + AT_ONCE);
-            api.cluster()
-                .ledger(|ledger| ids.into_iter().for_each(|id| batch.count(ledger, id, &mut counts)));
+            api.cluster().ledger(|ledger| {
+                for id in ids {
+                    batch.count(ledger, id, &mut counts);
+                    batch.preview(ledger, api.lookup(), id, &mut preview);
+                }
+            });
         }
-        api.cluster()
-            .ledger(|ledger| BatchView::of(ledger, batch, Some(counts)))
+        let view = api.cluster().ledger(|ledger| BatchView::of(ledger, batch));
+        view.map(|view| BatchView {
+            counts: Some(counts),
+            preview: Some(preview),
+            existed: existed.then_some(true),
+            ..view
+        })
     });
     view.await
         .map_err(ApiError::internal)?
@@ -194,11 +210,11 @@ pub(crate) async fn list_batches(State(api): State<BillingApi>, _: Caller, _: No
         .map(|stored| stored.value)
         .collect();
     batches.sort_by_key(|batch| std::cmp::Reverse(batch.created_at));
-    let view = |batch| api.cluster().ledger(|ledger| BatchView::of(ledger, batch, None));
+    let view = |batch| api.cluster().ledger(|ledger| BatchView::of(ledger, batch));
     Resource::plain(Page::whole(batches.into_iter().filter_map(view).collect()))
 }
 
-/// Create a batch. Fetching its keys creates its licenses. Repeating the call changes nothing.
+/// Create a batch. Fetching its keys creates its licenses. Repeating the call changes nothing, and sets `existed`.
 #[utoipa::path(
     post, path = "/batches", tag = "licenses", request_body = NewBatch,
     responses((status = 200, description = "The batch.", body = BatchView)),
@@ -216,7 +232,8 @@ pub(crate) async fn create_batch(
             let detail = format!("A batch with the name {name} has other terms. Choose another name.");
             return Err(ApiError::new(Code::AlreadyExists, detail));
         }
-        return shown(api, &name).await;
+        let is_retry = caller.stored_outcome(&api, &request.bytes).is_some();
+        return shown(api, &name, !is_retry).await;
     }
     require_sellable(&api, "plan", terms.plan)?;
     check_memory(&api, terms.count)?;
@@ -251,7 +268,7 @@ pub(crate) async fn create_batch(
         .put(id, None, &batch)
         .audit("create_batch", Some(&batch.name));
     caller.commit(&api, &request.bytes, transaction).await?;
-    shown(api, &batch.name).await
+    shown(api, &batch.name, false).await
 }
 
 /// Get a batch, and count its unused, used and redeemed licenses.
@@ -266,7 +283,7 @@ pub(crate) async fn get_batch(
     _: Caller,
     InPath(name): InPath,
 ) -> Result<Resource<BatchView>, ApiError> {
-    shown(api, &name).await
+    shown(api, &name, false).await
 }
 
 /// Which 500 licenses of a batch a call handles.
@@ -298,6 +315,7 @@ pub(crate) struct BatchKey {
     license_id: LicenseId,
     /// `null` if the key was replaced.
     license_key: Option<String>,
+    status: KeyStatus,
 }
 
 /// Proposes the command that `change` returns for each license of a page.
@@ -320,10 +338,10 @@ async fn advance(
     for first in (from..end).step_by(AT_ONCE as usize) {
         let ids = batch.licenses(api.lookup(), first..first + AT_ONCE);
         let commands = |ledger: &Ledger| {
-            // A license with another suspension keeps its status, so it does not count as changed.
-            let counts =
-                |id| (ledger.license(id)).is_none_or(|it| matches!(ledger.suspended_for(it)[..], [] | [Cause::Batch]));
-            Vec::from_iter(ids.iter().filter_map(|id| Some((change(ledger, *id)?, counts(*id)))))
+            Vec::from_iter(
+                ids.iter()
+                    .filter_map(|id| Some((change(ledger, *id)?, counts_as_changed(ledger, *id)))),
+            )
         };
         let results = try_join_all(api.cluster().ledger(commands).into_iter().map(propose)).await?;
         changed += results.into_iter().sum::<u32>();
@@ -370,10 +388,12 @@ pub(crate) async fn get_batch_keys(
     let mut transaction = Transaction::default();
     transaction.audit("show_batch_keys", Some(&name));
     caller.commit(&api, &request.bytes, transaction).await?;
-    let shown = |id| BatchKey {
-        license_id: Id(id),
-        license_key: (api.cluster().ledger(|ledger| key::current(api.lookup(), ledger, id)))
-            .map(|key| key.reveal().to_owned()),
+    let shown = |id| {
+        api.cluster().ledger(|ledger| BatchKey {
+            license_id: Id(id),
+            license_key: key::current(api.lookup(), ledger, id).map(|key| key.reveal().to_owned()),
+            status: batch.key_status(ledger, api.lookup(), id),
+        })
     };
     progress.keys = ids.into_iter().map(shown).collect();
     Ok(Resource::plain(progress))

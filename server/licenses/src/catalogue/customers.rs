@@ -55,7 +55,8 @@ pub(crate) struct Customer {
     version: u32,
 }
 
-/// Totals over a customer's licenses. Redeemable licenses, and the unused ones of a batch, count only in `licenses`.
+/// Totals over a customer's licenses. The unused ones of a batch, and redeemable ones with no seat in use, count only
+/// in `licenses`.
 #[derive(Debug, Default, Serialize, ToSchema)]
 pub(crate) struct Holding {
     /// The number of licenses.
@@ -78,8 +79,8 @@ impl Holding {
         let (mut sum, mut totals) = (Self::default(), Totals::default());
         for id in ledger.license_ids_of(customer) {
             sum.licenses += 1;
-            // A reseller's stock can be large, and its users are other people.
-            let is_stock = ledger.is_redeemable(id) || is_unused(ledger, id);
+            // A reseller's stock can be large.
+            let is_stock = is_unused(ledger, id) || (ledger.is_redeemable(id) && ledger.seats_in_use(id) == 0);
             let Some(license) = (!is_stock).then(|| ledger.license(id)).flatten() else {
                 continue;
             };

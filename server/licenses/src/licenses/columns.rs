@@ -1,5 +1,7 @@
 //! The values by which licenses are sorted, filtered and searched.
 
+use std::borrow::Cow;
+
 use ledger::catalogue::License;
 use ledger::id::LicenseId;
 use ledger::row::RowKey;
@@ -12,6 +14,7 @@ use usher_api::index::{Column, Outdated};
 use usher_api::license_billing::{BillingLookup, Concerned};
 use utoipa::ToSchema;
 
+use super::replaced_keys;
 use super::statistics::LicenseStatistics;
 use crate::catalogue::license_status::Status;
 
@@ -123,9 +126,9 @@ impl Column for LicenseColumn {
         }
     }
 
-    fn texts(ledger: &Ledger, id: LicenseId, found: impl FnMut(&str)) {
+    fn texts(ledger: &Ledger, id: LicenseId, mut found: impl FnMut(&str)) {
         if let Some(license) = ledger.license(id) {
-            texts(ledger, license, &id.to_string()).for_each(found);
+            texts(ledger, license).for_each(|text| found(&text));
         }
     }
 
@@ -180,14 +183,16 @@ impl Column for LicenseColumn {
 }
 
 /// The texts that a search looks at.
-pub(super) fn texts<'a>(ledger: &'a Ledger, license: &'a License, id: &'a str) -> impl Iterator<Item = &'a str> {
+pub(super) fn texts<'a>(ledger: &'a Ledger, license: &'a License) -> impl Iterator<Item = Cow<'a, str>> {
     let customer = ledger.customer(license.customer);
     let texts = [
         customer.map(|customer| &*customer.name),
         customer.and_then(|customer| customer.reference.as_deref()),
+        customer.and_then(|customer| customer.email.as_deref()),
         Some(&*license.key_hint),
         ledger.previous_key(license.id).map(|previous| &*previous.key_hint),
-        Some(id),
     ];
-    texts.into_iter().flatten()
+    let replaced = replaced_keys::of(ledger, license).into_iter().map(|key| key.key_hint);
+    let owned = replaced.chain([license.id.to_string()]).map(Cow::Owned);
+    texts.into_iter().flatten().map(Cow::Borrowed).chain(owned)
 }

@@ -131,8 +131,9 @@ pub(crate) struct LicenseQuery {
     /// date without a time means its last moment in the vendor's time zone.
     #[param(value_type = Option<Timestamp>)]
     ends_by: Option<End>,
-    /// Only licenses whose key hint, id, customer name or customer reference contains this text. A complete license key
-    /// finds the license with this key, and a complete e-mail address also finds licenses with a seat assigned to it.
+    /// Only licenses that have this text in their id, the hint of their key or of a replaced key, or their customer's
+    /// name, reference or e-mail address. A complete license key finds the license with this key, and a complete e-mail
+    /// address also finds licenses with a seat assigned to it.
     search: Option<Search>,
 }
 
@@ -285,7 +286,7 @@ impl<'a> Filter<'a> {
             && self.keys.header.as_ref().is_none_or(has_key)
             && self.query.search.as_deref().is_none_or(|search| {
                 self.keys.searched.as_ref().is_some_and(has_key)
-                    || texts(ledger, license, &license.id.to_string()).any(|text| contains(text, search))
+                    || texts(ledger, license).any(|text| contains(&text, search))
                     || self.is_assigned(ledger, license.id)
             })
             && self.matches_billing(ledger, license)

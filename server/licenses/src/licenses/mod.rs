@@ -15,6 +15,7 @@ pub(crate) mod move_license;
 pub(crate) mod new_period;
 mod origins;
 pub mod recorded_hosts;
+mod replaced_keys;
 pub(crate) mod rotate_key;
 pub mod statistics;
 pub(crate) mod status;

@@ -55,6 +55,10 @@ struct Origin {
 enum OriginKind {
     /// The sale itself.
     Sold,
+    /// The sale is a trial.
+    Trial,
+    /// Nothing was paid yet.
+    Unpaid,
     /// The grace after the paid time.
     Grace,
     /// A refund or a lost dispute has ended the sale.
@@ -73,6 +77,9 @@ enum OriginKind {
 #[derive(Debug, Serialize, ToSchema)]
 struct OriginPart {
     kind: OriginKind,
+    /// When given days begin, if that is later than the end of the part before.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    from: Option<Timestamp>,
     /// The end of the license or of its updates. Omitted if there is no end, or nothing was paid.
     #[serde(skip_serializing_if = "Option::is_none")]
     until: Option<Timestamp>,
@@ -87,6 +94,7 @@ impl OriginKind {
     fn part(self, text: String) -> OriginPart {
         OriginPart {
             kind: self,
+            from: None,
             until: None,
             plan: None,
             seats: None,
@@ -142,14 +150,14 @@ impl Origins {
 }
 
 fn end(statements: &Statements, zone: &TimeZone) -> Vec<OriginPart> {
-    use OriginKind::{Grace, Returned, Sold, Staff, Worked};
+    use OriginKind::{Grace, Returned, Sold, Staff, Trial, Unpaid, Worked};
     let (sale, gifts, until) = (statements.sale, statements.gifts(), |end| until(end, zone));
     let (paid, grace, is_unpaid) = (sale.paid_until, sale.grace_until, sale.paid_until == At::default());
     let is_trial = (statements.periods.last).is_some_and(|last| last.paid_for == PaidFor::Trial);
     let mut parts = vec![match () {
         () if sale.is_returned => Returned.until(paid, "Payment returned".to_owned()),
-        () if is_unpaid => Sold.until(paid, "Not paid".to_owned()),
-        () if is_trial => Sold.until(paid, format!("Trial {}", until(paid))),
+        () if is_unpaid => Unpaid.until(paid, "Not paid".to_owned()),
+        () if is_trial => Trial.until(paid, format!("Trial {}", until(paid))),
         () => Sold.until(paid, format!("Paid {}", until(paid))),
     }];
     if grace > paid && !sale.is_returned {
@@ -172,10 +180,11 @@ fn end(statements: &Statements, zone: &TimeZone) -> Vec<OriginPart> {
         } else {
             String::new()
         };
-        parts.push(Staff.until(
-            statements.end(),
-            format!("{} given by staff{start}", length(gifts.days)),
-        ));
+        let text = format!("{} given by staff{start}", length(gifts.days));
+        parts.push(OriginPart {
+            from: has_worked.then_some(Timestamp(from)),
+            ..Staff.until(statements.end(), text)
+        });
     } else if has_worked {
         parts.push(Worked.until(from, format!("worked {}", until(from))));
     }

@@ -25,6 +25,7 @@ use utoipa::ToSchema;
 
 use super::end_sessions::wait_for_removal;
 use super::list::LicenseWithKey;
+use super::replaced_keys::note_present_key;
 use super::view::{named, view};
 use crate::catalogue::trial_key;
 
@@ -79,6 +80,9 @@ pub(crate) async fn rotate_license_key(
 ) -> Result<Resource<LicenseWithKey>, ApiError> {
     let license = named(&api, &caller, &text).await?;
     let old = request.value.old_key(&api)?;
+    if caller.stored_outcome(&api, &request.bytes).is_none() {
+        note_present_key(&api, &caller, license).await?;
+    }
     let mut rotation = Rotation { license, caller, old };
     for _ in 0..TRIES_MAX {
         let (version, prefix) = api

@@ -25,6 +25,7 @@ use utoipa::ToSchema;
 
 use super::dates::FurtherDates;
 use super::origins::Origins;
+use super::replaced_keys::{self, ReplacedKey};
 use crate::catalogue::entitlements::EntitlementsBody;
 use crate::catalogue::license_status::Status;
 use crate::catalogue::plan_terms::Holder;
@@ -38,6 +39,10 @@ pub struct License {
     key_hint: String,
     /// The key before the last rotation, while it still works.
     previous_key: Option<PreviousKey>,
+    /// The last 10 keys that a rotation has replaced, the newest first. Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    replaced_keys: Vec<ReplacedKey>,
     product: LicensedProduct,
     plan: LicensedPlan,
     customer: Licensee,
@@ -285,6 +290,7 @@ impl License {
                 key_hint: previous.key_hint.to_string(),
                 until: Timestamp(previous.until),
             }),
+            replaced_keys: replaced_keys::of(ledger, license),
             product: LicensedProduct::of(product),
             plan: LicensedPlan::of(plan),
             customer: Licensee::of(customer),

@@ -240,6 +240,7 @@ pub(crate) async fn list_audit(
         }
     };
     changes::compare(history, &mut found.items).await?;
+    let timed = names::timed(history, &found.items).await?;
     let mut hashes = Vec::new();
     if query.order == Order::Asc && query.is_all() {
         let end = found.next.map_or(u64::MAX, |last| last + 1);
@@ -250,7 +251,7 @@ pub(crate) async fn list_audit(
         hashes.extend(gone.iter().map(Subtree::of));
     }
     let (size, root, kept_from) = api.cluster().ledger(|ledger: &Ledger| {
-        names::add(&api, ledger, &mut found.items);
+        names::add(&api, ledger, &mut found.items, &timed);
         let kept_from = since(ledger.kept_from().sessions);
         (ledger.audit_size(), ledger.audit_root().to_string(), kept_from)
     });

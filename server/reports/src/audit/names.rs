@@ -3,10 +3,14 @@
 use std::collections::BTreeSet;
 
 use ledger::Ledger;
+use ledger::audit::{AuditEvent, AuditLeaf};
+use ledger::command::Command;
 use ledger::id::{ActivationNo, CustomerId, LicenseId, PlanId};
 use ledger::site::NOT_GRANTED;
 use serde_json::{Value, json};
+use storage::checkpoint::{Order, StateFile};
 use usher_api::Api;
+use usher_api::http::problem::ApiError;
 
 use super::record::Record;
 use crate::refusals::cause::{Cause, kind_of};
@@ -21,11 +25,43 @@ const BILLING_COMMANDS: [&str; 6] = [
     "revoke_license",
 ];
 
-/// Adds the current names. Removed objects have none.
-pub(super) fn add(api: &Api, ledger: &Ledger, records: &mut [Record]) {
+/// How many records about its license a change by the time has at most.
+const RECORDS_OF_A_CHANGE: usize = 4;
+
+/// The indexes of the records of changes that the ledger has made by the time, such as a reduction. They have the same
+/// actor as billing's. Billing names the version of the license that it has read, and the ledger does not.
+pub(super) async fn timed(history: &StateFile, records: &[Record]) -> Result<BTreeSet<u64>, ApiError> {
+    let mut timed = BTreeSet::new();
     for record in records {
+        let is_candidate = matches!(record.command.as_deref(), Some("update_license" | "extend_license"));
+        let Some(topic) = record.topic.filter(|_| is_candidate && record.actor == "system") else {
+            continue;
+        };
+        let latest = history.audit_about(
+            vec![topic],
+            0..record.index + 1,
+            Order::NewestFirst,
+            RECORDS_OF_A_CHANGE,
+        );
+        for found in latest.await.map_err(ApiError::internal)? {
+            let (leaf, _) = AuditLeaf::decode(&found.leaf).map_err(ApiError::internal)?.into_parts();
+            if let AuditEvent::Changed { command } = &leaf.event
+                && matches!(command, Command::UpdateLicense(update) if update.if_version.is_none())
+                && leaf.seq.get() == record.seq
+            {
+                timed.insert(record.index);
+            }
+        }
+    }
+    Ok(timed)
+}
+
+/// Adds the current names. Removed objects have none.
+pub(super) fn add(api: &Api, ledger: &Ledger, records: &mut [Record], timed: &BTreeSet<u64>) {
+    for record in records {
+        let is_by_stripe = !timed.contains(&record.index) && may_be_by_stripe(api, ledger, record);
         record.actor_name = name_of(ledger, &record.actor)
-            .or_else(|| is_by_stripe(api, ledger, record).then(|| "Stripe".to_owned()))
+            .or_else(|| is_by_stripe.then(|| "Stripe".to_owned()))
             .or_else(|| is_by_grant(ledger, record).then(|| "A new grant".to_owned()));
         let about = record.license.as_ref().or(record.subject.as_ref());
         record.about_name = about.and_then(|id| name_of(ledger, id));
@@ -65,9 +101,9 @@ fn trial_computer(ledger: &Ledger, record: &Record) -> Option<String> {
     )
 }
 
-/// Whether billing made this change for a subscription. Billing's records have the actor `system`, so they do not name
+/// Whether billing can have made this change for a subscription. Billing's records have the actor `system`, so they do not name
 /// Stripe.
-fn is_by_stripe(api: &Api, ledger: &Ledger, record: &Record) -> bool {
+fn may_be_by_stripe(api: &Api, ledger: &Ledger, record: &Record) -> bool {
     let license = || ledger.license(record.subject.as_ref()?.parse().ok()?);
     record.actor == "system"
         && record

@@ -29,7 +29,7 @@ pub(crate) struct Record {
     /// The record's index in the tree, from 0.
     pub(crate) index: u64,
     /// The sequence number of the record's command.
-    seq: u64,
+    pub(super) seq: u64,
     /// When the command was applied, on the cluster clock.
     pub(crate) at: Timestamp,
     /// The actor: `system`, `client`, or the id of a person or an API token.
