@@ -60,3 +60,26 @@ def test_the_usage_export_counts_no_seats_for_licenses_that_were_not_valid(serve
     for license, seats in [(ended, 0), (future, 0), (current, 7), (revoked, 50)]:
         assert f"{license['key_hint']},{seats}," in usage
     assert "Total,,57," in usage
+
+
+def test_customers_with_one_name_or_address_are_found_and_told_apart(server, tab):
+    first = server.sell("Twin", "John Smith")["customer"]["id"]
+    server.must("PATCH", f"/customers/{first}", {"email": "john@twin.example"})
+    tab.open_with_token(f"{server.url}/customers", server.token)
+    tab.press("New customer")
+    tab.dialog.get_by_label("Name").fill("John Smith")
+    tab.dialog.get_by_label("E-mail").fill("John@twin.example")
+    tab.sees("A customer already has this address")
+    tab.press("Create customer")
+    tab.heading("John Smith").wait_for()
+    second = tab.page.url.rpartition("/")[2]
+
+    tab.navigation.get_by_role("link", name="Licenses").click()
+    tab.press("New license")
+    tab.pick("Customer", re.compile(f"John Smith .*…{second[-5:]}"))
+    tab.pick("Plan", re.compile("Team"))
+    tab.press("Create license")
+    tab.key()
+    tab.page.goto(f"{server.url}/licenses?search=john@twin.example")
+    for customer in (first, second):
+        tab.row(re.compile(f"John Smith john@twin.example, …{customer[-5:]}", re.IGNORECASE)).wait_for()

@@ -3,6 +3,7 @@
 import re
 
 from usher_kit import PASSWORD
+from usher_kit.browser import PHONE
 
 SIGN_IN_PAGE = re.compile("^Sign in to")
 
@@ -116,10 +117,17 @@ def test_people_are_invited_edited_signed_out_and_removed(server, tab, open_tab)
     tab.page.reload()
     row.get_by_text("active").wait_for()
 
+    license = server.sell("Demoted", "Unbreakable" * 12)
+    grace.page.set_viewport_size(PHONE)
+    grace.page.goto(f"{server.url}/licenses/{license['id']}")
+    grace.button("New key").wait_for()
+    assert not grace.is_too_wide()
     choose_action(tab, "Grace", "Edit")
     tab.pick("Role", re.compile("^Auditor"))
     tab.confirm("Save")
     row.get_by_text("Auditor").wait_for()
+    grace.page.evaluate("dispatchEvent(new Event('focus'))")
+    grace.button("New key").wait_for(state="detached")
 
     choose_action(tab, "Grace", "Sign out everywhere")
     tab.confirm("Sign out everywhere")

@@ -67,6 +67,10 @@ def test_the_search_finds_any_pasted_text_and_enter_opens_the_first_hit(server, 
     tab.button(re.compile("^Findable Ltd Customer")).wait_for()
     tab.check_accessibility()
 
+    server.must("POST", f"{license}/rotate-key", {})
+    search_field(tab).fill(key)
+    tab.button(re.compile(f"Findable Ltd.* The key …{own['key_hint']} was replaced on")).wait_for()
+
     search_field(tab).fill("no such thing")
     tab.sees("Nothing found", "last 5 characters")
 

@@ -1,6 +1,6 @@
 // Typed calls to the API, and its errors.
 import createClient from 'openapi-fetch';
-import { signedOut, token } from '../auth/login';
+import { refreshAccount, signedOut, token } from '../auth/login';
 import { BASE_PATH } from '../basePath';
 import type { components, paths } from './schema';
 
@@ -15,6 +15,7 @@ api.use({
   },
   onResponse({ response }) {
     if (response.status === 401) signedOut('Your login has expired. Sign in again to continue.');
+    if (response.status === 403) void refreshAccount();
   },
 });
 

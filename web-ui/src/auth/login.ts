@@ -78,8 +78,12 @@ export function usePermissions() {
 /** Reads the account again after a change. */
 export async function refreshAccount() {
   const answer = await request('/me').catch(() => null);
-  if (answer?.ok) setLogin({ state: 'in', account: await answer.json() });
+  const account = answer?.ok && (await answer.json());
+  if (account && login.state === 'in') setLogin({ state: 'in', account });
 }
+
+// An owner may have changed the role while the page was in the background.
+addEventListener('focus', () => login.state === 'in' && refreshAccount());
 
 async function request(path: string, init: RequestInit = {}, shown = bearer): Promise<Response> {
   const headers = new Headers(init.headers);

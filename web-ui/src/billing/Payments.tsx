@@ -1,4 +1,5 @@
 // The columns of one-time payments.
+
 import { Link } from '@tanstack/react-router';
 import type { Payment } from '../api/billing';
 import { hasSessions } from '../format/kinds';
@@ -7,6 +8,7 @@ import { isUnlimited, seatCount, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import type { Tone } from '../format/tone';
 import { countsText } from '../format/units';
+import { Namesake } from '../ui/CustomerName';
 import { Status } from '../ui/Status';
 import type { Column } from '../ui/Table';
 import { ReceiptButton } from './ReceiptButton';
@@ -77,6 +79,7 @@ export const payerColumn: Column<Payment> = {
   cell: ({ license_id, customer_id, customer_name }) => (
     <Link to={license_id ? '/licenses/$id' : '/customers/$id'} params={{ id: license_id ?? customer_id }}>
       {customer_name ?? customer_id}
+      <Namesake id={customer_id} name={customer_name ?? customer_id} />
     </Link>
   ),
 };

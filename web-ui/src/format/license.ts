@@ -1,3 +1,4 @@
+import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
 import { addMonths, dateInputValue, dateText, durationText, endOfDay } from './time';
 import { UTC, vendorZone } from './timeZone';
@@ -14,6 +15,15 @@ export function extendedUntil({ expires_at }: Pick<License, 'expires_at'>, month
   // As on the server, the end of a month stays the end of a month.
   const endsMonth = start === Date.parse(endOfDay(addMonths(lastOfMonth, 0)));
   return addMonths(endsMonth ? lastOfMonth : date, months);
+}
+
+export const replacedText = ({ key_hint, replaced_at }: Schemas['ReplacedKey']) =>
+  `The key …${key_hint} was replaced on ${dateText(replaced_at)}.`;
+
+/** Says when a key was replaced, if a search text ends like it. */
+export function replacedKeyIn(search: string, { replaced_keys }: License) {
+  const key = replaced_keys?.find(({ key_hint }) => search.toUpperCase().endsWith(key_hint.toUpperCase()));
+  return key && replacedText(key);
 }
 
 /** Such as "365 days after first use". */

@@ -1,9 +1,13 @@
 import { TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
+import { useDebouncedValue } from '@mantine/hooks';
+import { useQuery } from '@tanstack/react-query';
 import { api, body } from '../api/client';
-import type { Customer } from '../api/queries';
+import { type Customer, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
+import { Callout } from '../ui/Callout';
+import { CustomerLink } from '../ui/CustomerName';
 import { FormDialog } from '../ui/FormDialog';
 import { useConflict } from './useConflict';
 import { useFieldErrors } from './useFieldErrors';
@@ -44,6 +48,12 @@ export function CustomerForm(props: {
     successMessage: ({ name }) => (customer ? `${name} was saved.` : `${name} was created.`),
     onDone: (saved) => (props.onDone ? props.onDone(saved) : props.onClose()),
   });
+  const [address] = useDebouncedValue(form.values.email.trim().toLowerCase(), 200);
+  const isNewAddress = address.includes('@') && address !== customer?.email?.toLowerCase();
+  const other = useQuery({
+    ...queries.customerByEmail(address),
+    enabled: isNewAddress && !save.isPending && !save.isSuccess,
+  }).data;
   const error = useFieldErrors(form, save.error, { name: {}, email: {}, reference: {} });
   return (
     <FormDialog
@@ -66,6 +76,13 @@ export function CustomerForm(props: {
         type="email"
         {...form.getInputProps('email')}
       />
+      {isNewAddress && other && (
+        <Callout tone="warn" title="A customer already has this address">
+          <div>
+            If <CustomerLink {...other} /> is the same customer, use that one instead.
+          </div>
+        </Callout>
+      )}
       <TextInput
         label="Reference"
         description="Your own unique id for this customer, such as a CRM number. Optional."

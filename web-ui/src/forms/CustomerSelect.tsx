@@ -1,14 +1,27 @@
 // Selects a customer by typing a part of its name, or creates one from a typed address.
-import { Select } from '@mantine/core';
+import { type ComboboxItem, Select } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../api/client';
-import { queries } from '../api/queries';
+import { type Customer, queries } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
+import { Namesake } from '../ui/CustomerName';
 
 const NEW = 'new';
+
+export function customerLabel({ name, reference, email }: Customer) {
+  const mark = reference ?? email;
+  return mark && mark !== name ? `${name} (${mark})` : name;
+}
+
+export const customerOption = ({ option: { value, label } }: { option: ComboboxItem }) => (
+  <div>
+    {label}
+    {value.startsWith('cus_') && <Namesake id={value} name={label} />}
+  </div>
+);
 
 export function CustomerSelect(props: {
   value: string;
@@ -32,10 +45,7 @@ export function CustomerSelect(props: {
   const address = asked.trim();
   const isUnknown = customers.isSuccess && !customers.isFetching && found.length === 0 && asked === search;
   const mayCreate = usePermissions().sell && isUnknown && /^[^\s@]+@[^\s@]+\.[^\s@]+$/.test(address);
-  const options = known.map(({ id, name, reference }) => ({
-    value: id,
-    label: reference ? `${name} (${reference})` : name,
-  }));
+  const options = known.map((customer) => ({ value: customer.id, label: customerLabel(customer) }));
   return (
     <Select
       label="Customer"
@@ -45,6 +55,7 @@ export function CustomerSelect(props: {
       onSearchChange={setSearch}
       filter={({ options }) => options}
       data={mayCreate ? [...options, { value: NEW, label: `Create the customer ${address}` }] : options}
+      renderOption={customerOption}
       disabled={props.disabled}
       value={props.value || null}
       error={create.error?.message ?? props.error}

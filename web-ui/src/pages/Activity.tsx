@@ -218,7 +218,7 @@ function Who({ value, onChange }: { value?: string; onChange: (actor?: string) =
   );
 }
 
-const OTHERS: { [actor: string]: string } = { client: 'an application', system: 'the cluster' };
+const OTHERS: { [actor: string]: string } = { client: 'an application', system: 'usher' };
 
 function Actor({ id, name }: { id: string; name?: string | null }) {
   if (!name) return /^(tok|per)_/.test(id) ? <ShortId value={id} /> : <span className="dim">{OTHERS[id] ?? id}</span>;

@@ -9,6 +9,7 @@ import { sheetTime } from '../format/csv';
 import { quantity } from '../format/refusal';
 import { CustomerForm } from '../forms/CustomerForm';
 import { CopyIcon } from '../ui/CopyIcon';
+import { Namesake } from '../ui/CustomerName';
 import { ExportButton } from '../ui/ExportButton';
 import { ImportButton } from '../ui/ImportButton';
 import { PageLayout, Panel } from '../ui/PageLayout';
@@ -24,9 +25,12 @@ const columns: Column<Customer, Schemas['CustomerSort']>[] = [
     label: 'Name',
     sort: 'name',
     cell: ({ id, name }) => (
-      <Link to="/customers/$id" params={{ id }} className="cut" title={name}>
-        {name}
-      </Link>
+      <>
+        <Link to="/customers/$id" params={{ id }} className="cut" title={name}>
+          {name}
+        </Link>
+        <Namesake id={id} name={name} />
+      </>
     ),
   },
   {

@@ -10,10 +10,11 @@ import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
 import { BillingPanel } from '../billing/BillingPanel';
 import { LicenseEnd } from '../billing/LicenseEnd';
+import { WhatWasSold } from '../billing/WhatWasSold';
 import { ActivationsPlot } from '../computers/ActivationsPlot';
 import { Computers } from '../computers/Computers';
 import { billingText } from '../format/billing';
-import { furtherDates, overdueText, reasonText, thenText, waitingTerm } from '../format/license';
+import { furtherDates, overdueText, reasonText, replacedText, thenText, waitingTerm } from '../format/license';
 import { quantity } from '../format/refusal';
 import { countsComputers, isUnlimited, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
@@ -37,6 +38,7 @@ import { TemporaryTerms } from '../seats/TemporaryTerms';
 import { Sharing } from '../sharing/Sharing';
 import { Callout } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
+import { CustomerLink } from '../ui/CustomerName';
 import { FactList } from '../ui/FactList';
 import { ReasonDialog } from '../ui/FormDialog';
 import { LicenseStatus } from '../ui/licenseColumns';
@@ -49,6 +51,7 @@ import { useDialog } from '../ui/useDialog';
 type Dialog =
   'change' | 'extra' | 'extend' | 'updates' | 'suspend' | 'revoke' | 'key' | 'assign' | 'dates' | 'move' | 'rule:new';
 
+const SOURCES = { staff: 'staff', billing: 'billing', grant: "the vendor's grant" };
 const BACK = { to: '/licenses', name: 'Licenses' } as const;
 
 export function Page() {
@@ -73,17 +76,21 @@ function Shown({ license }: { license: License }) {
       title={`${license.product.name} ${license.plan.name}`}
       about={
         <>
-          for{' '}
-          <Link to="/customers/$id" params={{ id: license.customer.id }}>
-            {license.customer.name}
-          </Link>
+          for <CustomerLink {...license.customer} />
         </>
       }
       back={BACK}
       actions={<Actions license={license} onOpen={open} />}
     >
-      {license.reason && license.status !== 'active' && (
-        <Callout title={license.status === 'revoked' ? 'Revoked' : 'Suspended'}>{reasonText(license)}</Callout>
+      {license.status === 'revoked' && <Callout title="Revoked">{license.reason}</Callout>}
+      {license.suspensions && (
+        <Callout title={license.status === 'suspended' ? 'Suspended' : 'Suspension overridden'}>
+          {license.suspensions.map(({ source, cause, note, text, overridden }) => (
+            <div key={cause}>
+              By {SOURCES[source]}: <span>{note ?? text}</span> {overridden && 'Staff have overridden this.'}
+            </div>
+          ))}
+        </Callout>
       )}
       {license.redeemable && (
         <Callout title="Not redeemed yet">
@@ -123,6 +130,7 @@ function Shown({ license }: { license: License }) {
             ...(billingText(license) && { Subscription: <LicenseEnd license={license} /> }),
             'Key ends with': <span className="mono">{license.key_hint}</span>,
             ...(!license.trial &&
+              !license.origins &&
               !isUnlimited(license.seats.limit) && {
                 [`Number of ${seatNoun(license)}s`]:
                   license.seats.own == null ? 'follows the plan' : 'set on this license',
@@ -131,7 +139,13 @@ function Shown({ license }: { license: License }) {
           }}
         />
         <TemporaryTerms license={license} />
+        {license.replaced_keys?.map((key) => (
+          <Text key={key.key_hint} size="sm" c="dimmed" mt="xs">
+            {replacedText(key)}
+          </Text>
+        ))}
       </Panel>
+      {!license.trial && <WhatWasSold license={license} />}
       {trialKey && <TrialKey product={license.product.id} value={trialKey} />}
       <BillingPanel license={license} />
       {Object.keys(license.entitlements).length > 0 && (

@@ -7,7 +7,7 @@ import { type License, queries } from '../api/queries';
 import { usePermissions } from '../auth/login';
 import type { LicenseFilters } from '../filters';
 import { addressesIn } from '../format/addresses';
-import { licenseName } from '../format/license';
+import { licenseName, replacedKeyIn } from '../format/license';
 import { keyHint } from '../format/pasted';
 import { quantity } from '../format/refusal';
 import { BulkExtendForm } from '../forms/BulkExtendForm';
@@ -16,6 +16,7 @@ import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
 import { NewLicenseForm } from '../forms/NewLicenseForm';
 import { endSessionsOf } from '../seats/endSessions';
 import { BulkBar } from '../ui/BulkBar';
+import { Callout } from '../ui/Callout';
 import { ExportButton } from '../ui/ExportButton';
 import { ImportButton } from '../ui/ImportButton';
 import { licenseColumns, licenseExport } from '../ui/licenseColumns';
@@ -42,10 +43,9 @@ function useLicenseFilter({
   order = 'asc',
 }: LicenseFilters) {
   const [email] = search && !search.includes(' ') ? addressesIn(search) : [];
-  const owner = useQuery({ ...queries.customerByEmail(email ?? ''), enabled: email !== undefined }).data;
   const ends_by = useMemo(() => ends && new Date(Date.now() + ends * DAY_MS).toISOString(), [ends]);
   return {
-    ...(owner ? { customer: owner.id } : { search: (search && keyHint(search)) ?? search }),
+    search: email ?? (search && keyHint(search)) ?? search,
     product,
     plan,
     sort,
@@ -69,6 +69,7 @@ export function Page() {
   const products = useQuery(queries.allProducts).data?.items ?? [];
   const isSite = Boolean(useQuery(queries.cluster).data?.site);
   const total = query.data?.pages[0]?.total;
+  const replaced = query.data?.pages[0]?.items.map((item) => replacedKeyIn(filter.search ?? '', item)).find(Boolean);
   const mayChange = usePermissions().sell;
   const selection = useSelection<License>(({ id }) => id, licenseName);
   const create = mayChange && <Button onClick={() => open('new')}>New license</Button>;
@@ -162,6 +163,7 @@ export function Page() {
         }
       >
         {mayChange && <BulkActions selection={selection} />}
+        {replaced && <Callout>{replaced}</Callout>}
         <PagedTable
           label="Licenses"
           query={query}

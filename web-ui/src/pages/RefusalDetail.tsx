@@ -11,6 +11,7 @@ import { AssignSeatToRefused } from '../seats/AssignSeat';
 import { EndSeatButton } from '../seats/EndSeatButton';
 import { readSessionsOf } from '../seats/endSessions';
 import { ShortId } from '../ui/CopyIcon';
+import { CustomerLink } from '../ui/CustomerName';
 import { FactList } from '../ui/FactList';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, ResourcePage } from '../ui/QueryResult';
@@ -47,11 +48,7 @@ function Shown({ refusal }: { refusal: RefusalView }) {
       title={refusal.title}
       about={
         <>
-          for{' '}
-          <Link to="/customers/$id" params={{ id: customer }}>
-            {customer_name}
-          </Link>{' '}
-          and{' '}
+          for <CustomerLink id={customer} name={customer_name} /> and{' '}
           <Link to="/licenses/$id" params={{ id: license }}>
             {product} {plan}
           </Link>

@@ -1,8 +1,8 @@
 // A list of people with their actions: all people, or those of one customer.
+
 import { Button, Menu } from '@mantine/core';
 import { IconDots } from '@tabler/icons-react';
 import { useInfiniteQuery } from '@tanstack/react-query';
-import { Link } from '@tanstack/react-router';
 import { type ReactNode, useState } from 'react';
 import type { Schemas } from '../api/client';
 import { type Customer, type Person, queries } from '../api/queries';
@@ -10,6 +10,7 @@ import { useAccount, usePermissions } from '../auth/login';
 import { personStatus } from '../format/person';
 import { ContactForm } from '../forms/ContactForm';
 import { PersonForm } from '../forms/PersonForm';
+import { CustomerLink } from '../ui/CustomerName';
 import { RoleName } from '../ui/RoleName';
 import { Status } from '../ui/Status';
 import { type Column, PagedTable, type Sorting } from '../ui/Table';
@@ -26,12 +27,7 @@ type PersonColumn = Column<Person, PersonSort>;
 const CUSTOMER: PersonColumn = {
   label: 'Customer',
   wrap: true,
-  cell: ({ customer, customer_name }) =>
-    customer ? (
-      <Link to="/customers/$id" params={{ id: customer }}>
-        {customer_name}
-      </Link>
-    ) : null,
+  cell: ({ customer, customer_name }) => (customer ? <CustomerLink id={customer} name={customer_name ?? ''} /> : null),
 };
 
 export const personColumns: PersonColumn[] = [

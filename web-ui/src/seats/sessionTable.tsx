@@ -11,6 +11,7 @@ import { unnamedComputer } from '../format/refusal';
 import { dateTimeText, durationText } from '../format/time';
 import { countsText } from '../format/units';
 import { CopyIcon } from '../ui/CopyIcon';
+import { Namesake } from '../ui/CustomerName';
 import { ReasonDialog } from '../ui/FormDialog';
 import { Status } from '../ui/Status';
 import { type Column, TableFrame, TableRow } from '../ui/Table';
@@ -96,7 +97,12 @@ const LICENSE: Column<Session> = {
 const CUSTOMER: Column<Session> = {
   label: 'Customer',
   wrap: true,
-  cell: ({ customer }) => <RowLink to="/customers/$id" id={customer.id} text={customer.name} />,
+  cell: ({ customer }) => (
+    <>
+      <RowLink to="/customers/$id" id={customer.id} text={customer.name} />
+      <Namesake {...customer} />
+    </>
+  ),
 };
 const REST: Column<Session>[] = [
   { label: 'Application', wrap: true, cell: (session) => appName(session) && <Application session={session} /> },

@@ -17,8 +17,8 @@ import { useNavigate } from '@tanstack/react-router';
 import { type KeyboardEvent, type ReactNode, useEffect, useRef, useState } from 'react';
 import { type Found, find } from '../api/find';
 import { computerName } from '../format/computers';
-import { licenseName } from '../format/license';
-import { requestId } from '../format/pasted';
+import { licenseName, replacedKeyIn } from '../format/license';
+import { keyHint, requestId, searchTerm } from '../format/pasted';
 import { ROLES } from '../format/person';
 import { dateTimeText } from '../format/time';
 import { CONSOLE_PAGES } from './navigation';
@@ -40,7 +40,7 @@ interface Hit {
 }
 
 /** The hits in the order of the list. */
-function useHits(found: Found | undefined): Hit[] {
+function useHits(found: Found | undefined, search: string): Hit[] {
   const navigate = useNavigate();
   if (!found) return [];
   return [
@@ -54,14 +54,14 @@ function useHits(found: Found | undefined): Hit[] {
     ...found.customers.map(({ id, name, reference, email }) => ({
       key: id,
       name,
-      about: ['Customer', reference, email].filter(Boolean).join(', '),
+      about: ['Customer', reference, email, !reference && `…${id.slice(-5)}`].filter(Boolean).join(', '),
       icon: IconBuildingStore,
       open: () => navigate({ to: '/customers/$id', params: { id } }),
     })),
     ...found.licenses.map((license) => ({
       key: license.id,
       name: licenseName(license),
-      about: `License …${license.key_hint}`,
+      about: replacedKeyIn(search, license) ?? `License …${license.key_hint}`,
       icon: IconLicense,
       open: () => navigate({ to: '/licenses/$id', params: { id: license.id } }),
     })),
@@ -139,7 +139,7 @@ export function Search({ open, onClose }: { open: boolean; onClose: () => void }
     if (open) spotlight.open();
   }, [open]);
   const found = useQuery({ queryKey: ['search', asked], enabled: asked.length > 1, queryFn: () => find(asked) });
-  const hits = useHits(found.data);
+  const hits = useHits(found.data, keyHint(searchTerm(asked)) ?? asked);
   const pages = usePages(text);
   const isPageFirst = pages.some(({ name }) => name.toLowerCase().startsWith(text.toLowerCase()));
   const all = isPageFirst ? [...pages, ...hits] : [...hits, ...pages];

@@ -5,7 +5,7 @@ import { queries } from '../api/queries';
 import { tokenName } from '../format/apiToken';
 import { ShortId } from './CopyIcon';
 
-const OTHERS: { [actor: string]: string } = { client: 'an application', system: 'the cluster' };
+const OTHERS: { [actor: string]: string } = { client: 'an application', system: 'usher' };
 
 export function ActorName({ id }: { id: string }) {
   if (id.startsWith('per_')) return <PersonName id={id} />;

@@ -1,4 +1,5 @@
 // The columns of every list of licenses.
+
 import { Link } from '@tanstack/react-router';
 import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
@@ -6,6 +7,7 @@ import { LicenseEnd } from '../billing/LicenseEnd';
 import { type Columns, sheetDuration, sheetEnd, sheetStart } from '../format/csv';
 import { UTC } from '../format/timeZone';
 import type { Tone } from '../format/tone';
+import { CustomerLink } from './CustomerName';
 import { LicenseCount } from './SeatUsage';
 import { Status } from './Status';
 import type { Column } from './Table';
@@ -29,11 +31,7 @@ const customer: LicenseColumn = {
   label: 'Customer',
   wrap: true,
   sort: 'customer',
-  cell: ({ customer }) => (
-    <Link to="/customers/$id" params={{ id: customer.id }}>
-      {customer.name}
-    </Link>
-  ),
+  cell: ({ customer }) => <CustomerLink {...customer} />,
 };
 const productLink: LicenseColumn = {
   label: 'License',

@@ -1,6 +1,8 @@
 // The columns of every list of refusals.
+
 import { Link } from '@tanstack/react-router';
 import type { Refusal } from '../api/refusals';
+import { Namesake } from './CustomerName';
 import { Requester } from './Requester';
 import { Status } from './Status';
 import type { Column } from './Table';
@@ -20,9 +22,10 @@ export const refusalColumns: Column<Refusal>[] = [
   {
     label: 'License',
     wrap: true,
-    cell: ({ license, customer_name, product, plan }) => (
+    cell: ({ license, customer, customer_name, product, plan }) => (
       <Link to="/licenses/$id" params={{ id: license }}>
         {customer_name}: {product} {plan}
+        <Namesake id={customer} name={customer_name} />{' '}
       </Link>
     ),
   },

@@ -1,13 +1,14 @@
 // The batches of keys for resellers and bundles.
+
 import { Button, Menu } from '@mantine/core';
 import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
-import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { type Batch, batches } from '../../api/batches';
 import type { Schemas } from '../../api/client';
 import { usePermissions } from '../../auth/login';
 import { dateText } from '../../format/time';
+import { CustomerLink } from '../../ui/CustomerName';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
 import { type Column, Table } from '../../ui/Table';
@@ -21,19 +22,25 @@ function Count({ batch, of }: { batch: Batch; of: keyof Schemas['BatchCounts'] }
   return useQuery(batches.one(batch.name)).data?.counts?.[of].toLocaleString('en') ?? '…';
 }
 
+function Keys({ batch }: { batch: Batch }) {
+  const missing = useQuery(batches.one(batch.name)).data?.preview?.keys.missing;
+  return (
+    <>
+      {batch.count.toLocaleString('en')}
+      {missing && <div className="dim small">{missing.toLocaleString('en')} not downloaded yet</div>}
+    </>
+  );
+}
+
 const COLUMNS: Column<Batch>[] = [
   { label: 'Batch', wrap: true, cell: ({ name }) => <b>{name}</b> },
   { label: 'Plan', wrap: true, cell: ({ plan_name }) => plan_name },
   {
     label: 'Customer',
     wrap: true,
-    cell: ({ customer_id: id, customer_name }) => (
-      <Link to="/customers/$id" params={{ id }}>
-        {customer_name}
-      </Link>
-    ),
+    cell: ({ customer_id: id, customer_name }) => <CustomerLink id={id} name={customer_name} />,
   },
-  { label: 'Keys', align: 'right', cell: ({ count }) => count.toLocaleString('en') },
+  { label: 'Keys', align: 'right', cell: (batch) => <Keys batch={batch} /> },
   ...Object.entries(COUNTS).map(
     ([of, label]): Column<Batch> => ({
       label,

@@ -3,6 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { queries } from '../../api/queries';
 import { Callout } from '../../ui/Callout';
+import { CustomerLink } from '../../ui/CustomerName';
 import { Panel } from '../../ui/PageLayout';
 import { Table } from '../../ui/Table';
 import { RelativeTime } from '../../ui/Time';
@@ -42,11 +43,7 @@ export function Limits() {
               {
                 label: 'Customer',
                 wrap: true,
-                cell: ({ customer, customer_name }) => (
-                  <Link to="/customers/$id" params={{ id: customer }}>
-                    {customer_name}
-                  </Link>
-                ),
+                cell: ({ customer, customer_name }) => <CustomerLink id={customer} name={customer_name} />,
               },
               {
                 label: 'Limit',

@@ -1,4 +1,5 @@
 // The overview's tables. One without rows is left out.
+
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
@@ -7,6 +8,7 @@ import { refusals } from '../../api/refusals';
 import { LicenseEnd } from '../../billing/LicenseEnd';
 import { dateText } from '../../format/time';
 import { UTC } from '../../format/timeZone';
+import { CustomerLink } from '../../ui/CustomerName';
 import { Panel } from '../../ui/PageLayout';
 import { EmptyState } from '../../ui/QueryResult';
 import { refusalColumns } from '../../ui/refusalColumns';
@@ -128,7 +130,7 @@ function Ending(props: { title: string; next: License[]; end: (license: License)
               </Link>
             ),
           },
-          { label: 'Customer', wrap: true, cell: ({ customer }) => customer.name },
+          { label: 'Customer', wrap: true, cell: ({ customer }) => <CustomerLink {...customer} /> },
           { label: 'Ends', cell: props.end },
         ]}
       />

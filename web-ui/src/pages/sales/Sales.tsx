@@ -14,6 +14,7 @@ import { priceText, sumText } from '../../format/price';
 import { quantity } from '../../format/refusal';
 import { MailWarning } from '../../mail/MailWarning';
 import { Callout } from '../../ui/Callout';
+import { Namesake } from '../../ui/CustomerName';
 import { Figure } from '../../ui/Figure';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
@@ -26,10 +27,11 @@ const columns: Column<Subscription>[] = [
   {
     label: 'License of',
     wrap: true,
-    cell: ({ id, license_id, customer_name, explanation }) =>
+    cell: ({ id, license_id, customer_id, customer_name, explanation }) =>
       license_id ? (
         <Link to="/licenses/$id" params={{ id: license_id }}>
           {customer_name}
+          {customer_id && customer_name && <Namesake id={customer_id} name={customer_name} />}
         </Link>
       ) : (
         <div>
