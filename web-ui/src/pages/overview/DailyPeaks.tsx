@@ -27,7 +27,7 @@ export function DailyPeaks({ summary: { all, counted_from, days, gaps } }: { sum
       }
     >
       <div className="figures">
-        <Figure name="Today" about="At most: each license's peak, added up">
+        <Figure name="Today" about="Upper bound">
           {all.peak_today.toLocaleString('en')}
         </Figure>
         <Figure name="Last 30 days" about={counted_from == null && 'Past hours are being counted'}>
