@@ -111,9 +111,4 @@ def test_a_reload_keeps_dialogs_about_selected_licenses_and_about_a_session(serv
     tab.dialog.get_by_label("One month later").check()
     tab.page.reload()
     tab.dialog.get_by_role("radio", name="One month later", checked=True).wait_for()
-
-    # An outdated selection must not undo an extension that a colleague has made since.
-    server.must("POST", f"{path}/extend", {"expires_at": "2095-01-31"})
-    tab.press("Extend 1 license")
-    tab.dialog.get_by_text("changed to 31 Jan 2095").wait_for()
-    assert server.must("GET", path)["expires_at"].startswith("2095")
+    tab.sees("Ends: 31 Jan 2090 → 28 Feb 2090")

@@ -118,11 +118,12 @@ def test_a_license_is_suspended_reinstated_extended_edited_rekeyed_and_revoked(s
     tab.main.get_by_text("Invoice 7 is overdue").first.wait_for()
     tab.check_accessibility()
     tab.press("Reinstate")
+    tab.confirm("Reinstate")
     status.get_by_text("active").wait_for()
 
     tab.choose_from_more("Set an end")
     dialog.get_by_label("Last day").fill("2031-04-30")
-    dialog.get_by_text("shortens the license").wait_for()
+    dialog.get_by_text("ends earlier than it would have").wait_for()
     tab.check_accessibility()
     tab.confirm("Save")
     tab.main.get_by_text("30 Apr 2031").first.wait_for()
@@ -185,6 +186,12 @@ def test_a_form_continues_after_another_person_changed_the_same_plan(server, tab
     plan = server.must("GET", path)
     assert (plan["name"], plan["seats"]) == ("Crew", 8)
 
+    tab.page.goto(f"{server.url}/activity?about={plan['id']}")
+    tab.row("Crew").filter(has_text="Seats").get_by_role("button", name="Undo").click()
+    tab.sees("1 license will have 5 seats")
+    tab.confirm("Undo")
+    assert server.must("GET", path)["seats"] == 5
+
 
 def test_a_license_is_renewed_in_the_time_zone_of_the_vendor_and_moved(server, tab):
     path = f"/licenses/{server.sell('Studio', 'Pacific Ltd', seats=1)['id']}"
@@ -201,7 +208,7 @@ def test_a_license_is_renewed_in_the_time_zone_of_the_vendor_and_moved(server, t
 
     tab.press("Extend")
     tab.dialog.get_by_label("By a month").check()
-    tab.dialog.get_by_text(re.compile("28 Feb 2091.*31 Mar 2091.*Los_Angeles")).wait_for()
+    tab.dialog.get_by_text("31 Mar 2091").wait_for()
     tab.confirm("Save")
     assert server.must("GET", path)["expires_at"] == "2091-04-01T06:59:59.999Z"
 

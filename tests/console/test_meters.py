@@ -30,7 +30,6 @@ def test_staff_manage_a_meter_and_the_customer_sees_it(server, tab, open_tab):
     tab.fill("Allowance", "9" * 17)
     tab.pick("Limit", "For each seat")
     tab.press("Review changes")
-    tab.press("Save these changes")
     tab.sees("give 0 to")
     tab.press("Back")
     expect(tab.page.get_by_label("Allowance")).to_have_accessible_description(re.compile("Give 0 to"))

@@ -223,4 +223,6 @@ def test_a_vendor_adds_units_to_a_plan_and_raises_them_for_one_license(server, t
     inspect(tab, "license-units")
 
     tab.button("End now 200 credits").click()
+    tab.row("Amount of credits 1,000 800").wait_for()
+    tab.confirm("End now")
     tab.text("800 credits", exact=True).wait_for()

@@ -163,6 +163,17 @@ def test_a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_aft
     at_site.page.get_by_role("cell", name="0 of 48").wait_for()
     inspect(at_site, "site", "0 of 6")
 
+    # A site is not offered what it would refuse.
+    [pool] = run(site, "license list")["items"]
+    at_site.page.goto(f"{site.url}/licenses/{pool['id']}")
+    at_site.button("Amounts").wait_for()
+    expect(at_site.button("Further unit")).to_have_count(0)
+    at_site.press("Extend")
+    dialog.get_by_label("Last day").fill("2099-01-31")
+    at_site.sees("cannot end after the grant")
+    expect(dialog.get_by_role("radio")).to_have_count(0)
+    at_site.confirm("Cancel")
+
     at_site.link("Overview", exact=True).click()
     expect(at_site.page.get_by_role("table", name="Pools")).to_contain_text("Engineering")
     inspect(at_site, "site-overview", "grant expires within 14 days")

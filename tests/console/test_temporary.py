@@ -18,7 +18,6 @@ def test_extra_seats_and_an_old_key_last_until_a_date_and_a_leak_ends_all_sessio
     tab.button("Extra seats").click()
     tab.dialog.get_by_label("Extra seats").fill("10")
     tab.dialog.get_by_label("Last day").fill("2020-01-31")
-    tab.press("Save")
     tab.dialog.get_by_text("today or a later date").wait_for()
     tab.check_accessibility()
     tab.dialog.get_by_label("Last day").fill("2099-01-31")

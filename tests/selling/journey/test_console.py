@@ -85,7 +85,8 @@ def test_the_vendor_can_navigate_from_the_overview_to_an_unpaid_invoice(
     expect(tab.page.get_by_role("listitem").filter(has_text="License created")).to_contain_text("Stripe")
     tab.inspect_either_size("failed-license")
     tab.press("Extend")
-    expect(tab.dialog).to_contain_text("Stripe sets the date again")
+    tab.dialog.get_by_label("Without an end").check()
+    expect(tab.dialog).to_contain_text("Stripe sets its end again")
     tab.inspect_either_size("extend")
 
     tab.page.goto(f"{shop.url}/licenses")

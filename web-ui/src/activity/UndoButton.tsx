@@ -1,111 +1,81 @@
-// Undoes an edit of a license or plan by restoring the previous values.
-
+// Undoes the last change of a license, or sets a plan's earlier values again.
 import { Button } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { api, body } from '../api/client';
-import type { Record } from '../api/queries';
+import { api, body, type Schemas } from '../api/client';
+import { type Plan, queries, type Record } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
-import { StripeSetsEnd } from '../billing/StripeSetsEnd';
-import { followsStripe } from '../format/billing';
-import { canUndo, fieldName, fieldText, licenseField } from '../format/changes';
-import { Callout } from '../ui/Callout';
+import { earlierPlan } from '../format/changes';
+import { PlanDifference, usePlanPreview } from '../forms/PlanDifference';
+import { UndoDialog } from '../forms/statusDialogs';
 import { FormDialog } from '../ui/FormDialog';
 import { useDialog } from '../ui/useDialog';
-import { WithPlanName } from '../ui/WithPlanName';
+
+const OF_LICENSES = ['update_license', 'extend_license', 'state_license', 'suspend_license', 'reinstate_license'];
 
 export function UndoButton({ record }: { record: Record }) {
+  if (!usePermissions().sell || record.event !== 'changed' || !record.subject) return null;
+  if (OF_LICENSES.includes(record.command ?? '')) return <OfLicense id={record.subject} record={record} />;
+  const change = earlierPlan(record);
+  return change ? <OfPlan id={record.subject} index={record.index} change={change} /> : null;
+}
+
+function useUndo(index: number) {
   const { dialog, open, close } = useDialog<`undo:${number}`>();
-  if (!usePermissions().sell || !canUndo(record)) return null;
+  const button = (
+    <Button variant="subtle" size="compact-xs" onClick={() => open(`undo:${index}`)}>
+      Undo …
+    </Button>
+  );
+  return { button, isOpen: dialog === `undo:${index}`, close };
+}
+
+/** The server undoes only a license's last change, so no older record offers it. */
+function OfLicense({ id, record }: { id: string; record: Record }) {
+  const { button, isOpen, close } = useUndo(record.index);
+  const license = useQuery(queries.license(id)).data;
+  const canUndo = license?.can_undo === true;
+  const latest = queries.latestRecords({ about: id, event: 'changed' }, 1);
+  const last = useQuery({ ...latest, enabled: canUndo, refetchInterval: false }).data?.items[0];
   return (
     <>
-      <Button variant="subtle" size="compact-xs" onClick={() => open(`undo:${record.index}`)}>
-        Undo …
-      </Button>
-      {dialog === `undo:${record.index}` && <UndoDialog record={record} onClose={close} />}
+      {canUndo && last?.seq === record.seq && button}
+      {isOpen && license && <UndoDialog license={license} onClose={close} />}
     </>
   );
 }
 
-/** The current values of the edited object. */
-async function readCurrent({ command, subject }: Record) {
-  const params = { path: { id: subject ?? '' } };
-  if (command === 'update_plan') {
-    const plan = await body(api.GET('/api/v1/plans/{id}', { params }));
-    const field = (name: string) => (plan as { [field: string]: unknown })[name];
-    return { version: plan.version, field, isSubscribed: false, hasFreePlan: false };
-  }
-  const license = await body(api.GET('/api/v1/licenses/{id}', { params }));
-  return {
-    version: license.version,
-    field: (name: string) => licenseField(license, name),
-    isSubscribed: followsStripe(license),
-    hasFreePlan: Boolean(license.falls_back_to ?? license.fell_back),
-  };
+function OfPlan({ id, index, change }: { id: string; index: number; change: Schemas['PlanChange'] }) {
+  const { button, isOpen, close } = useUndo(index);
+  const read = () => body(api.GET('/api/v1/plans/{id}', { params: { path: { id } } }));
+  const plan = useQuery({ queryKey: ['plans', id], queryFn: read, enabled: isOpen }).data;
+  return (
+    <>
+      {button}
+      {isOpen && plan && <PlanDialog plan={plan} change={change} onClose={close} />}
+    </>
+  );
 }
 
-function UndoDialog({ record, onClose }: { record: Record; onClose: () => void }) {
-  const { command, subject, changes = [], about_name } = record;
-  const current = useQuery({ queryKey: ['undo', record.index], queryFn: () => readCurrent(record), gcTime: 0 });
-  const save = useSave<number, unknown>({
-    send: (if_version, header) => {
-      const params = { path: { id: subject ?? '' }, header };
-      const before = Object.fromEntries(changes.map(({ field, before }) => [field, before]));
-      if (command === 'update_plan')
-        return api.PATCH('/api/v1/plans/{id}', { params, body: { ...before, if_version } });
-      if (command === 'update_license')
-        return api.PATCH('/api/v1/licenses/{id}', { params, body: { ...before, if_version } });
-      const expires_at = (before.expires_at as string | null) ?? null;
-      return api.POST('/api/v1/licenses/{id}/extend', { params, body: { expires_at } });
-    },
-    successMessage: () => 'The change was undone.',
+function PlanDialog({ plan, change, onClose }: { plan: Plan; change: Schemas['PlanChange']; onClose: () => void }) {
+  const preview = usePlanPreview(plan, change);
+  const save = useSave({
+    send: (if_version: number, header) =>
+      api.PATCH('/api/v1/plans/{id}', { params: { path: { id: plan.id }, header }, body: { ...change, if_version } }),
+    successMessage: ({ name }) => `${name} has its earlier values again.`,
     onDone: onClose,
   });
-  const now = current.data;
-  // A license on its free plan has no end either. Restoring that would give it the paid plan forever.
-  const givesForever = now?.hasFreePlan && changes.some(({ field, before }) => field === 'expires_at' && !before);
   return (
     <FormDialog
-      title={`Undo the change of ${about_name ?? subject}`}
+      title={`Undo the change of ${plan.name}`}
       submit="Undo"
       busy={save.isPending}
-      waits={!now || givesForever}
-      error={save.error ?? current.error}
-      onSubmit={() => now && !givesForever && save.mutate(now.version)}
+      waits={!preview.data}
+      error={save.error ?? preview.error}
+      onSubmit={() => save.mutate(plan.version)}
       onClose={onClose}
     >
-      {command === 'extend_license' && now?.isSubscribed && <StripeSetsEnd />}
-      {givesForever && (
-        <Callout tone="warn">
-          This would give the license its paid plan without an end. To change its end, use Extend on its page.
-        </Callout>
-      )}
-      <table className="diff">
-        <thead>
-          <tr>
-            <th scope="col">Setting</th>
-            <th scope="col">Now</th>
-            <th scope="col">New</th>
-          </tr>
-        </thead>
-        <tbody>
-          {changes.map(({ field, before }) => (
-            <tr key={field}>
-              <th scope="row">{fieldName(field)}</th>
-              <td>
-                <del>
-                  <WithPlanName text={now ? fieldText(command, field, now.field(field)) : '…'} />
-                </del>
-              </td>
-              <td>
-                <ins>
-                  <WithPlanName text={fieldText(command, field, before)} />
-                </ins>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <PlanDifference plan={plan} change={change} preview={preview} />
     </FormDialog>
   );
 }

@@ -219,15 +219,6 @@ export const queries = {
       readAll((cursor) => body(api.GET('/api/v1/licenses', { params: { query: { limit: PAGE_SIZE_MAX, cursor } } }))),
     staleTime: 10_000,
   }),
-  /** All licenses of a plan, to show who is affected by a change. */
-  licensesOfPlan: (plan: string) =>
-    queryOptions({
-      queryKey: ['licenses', 'of', plan],
-      queryFn: () =>
-        readAll((cursor) =>
-          body(api.GET('/api/v1/licenses', { params: { query: { plan, limit: PAGE_SIZE_MAX, cursor } } })),
-        ),
-    }),
   license: (id: string) =>
     queryOptions({
       queryKey: ['licenses', id],

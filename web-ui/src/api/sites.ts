@@ -1,7 +1,7 @@
 // A site's own grant, and a vendor's sites.
-import { queryOptions } from '@tanstack/react-query';
+import { queryOptions, useQuery } from '@tanstack/react-query';
 import { api, body, type Schemas } from './client';
-import { readAll } from './queries';
+import { queries, readAll } from './queries';
 
 export type InstalledGrant = Schemas['InstalledGrant'];
 export type Site = Schemas['Site'];
@@ -16,3 +16,7 @@ export const sitesQuery = queryOptions({
   queryKey: ['sites'],
   queryFn: () => readAll((cursor) => body(api.GET('/api/v1/sites', { params: { query: { limit: 200, cursor } } }))),
 });
+
+/** Whether this cluster is a site. Only staff may ask. */
+export const useIsSite = (enabled = true) =>
+  useQuery({ ...queries.cluster, enabled, select: ({ site }) => site }).data === true;

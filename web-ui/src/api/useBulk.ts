@@ -22,15 +22,16 @@ interface Bulk<Item> {
   run: (items: Item[], send: (item: Item, header: { 'Idempotency-Key': string }) => Answer) => Promise<Outcome<Item>[]>;
 }
 
-export function useBulk<Item>(): Bulk<Item> {
+/** `id` identifies an item across attempts. */
+export function useBulk<Item>(id: (item: Item) => string = String): Bulk<Item> {
   const client = useQueryClient();
   const [outcomes, setOutcomes] = useState<Outcome<Item>[]>([]);
   const [isRunning, setRunning] = useState(false);
-  const done = useRef(new Map<Item, Outcome<Item>>());
+  const done = useRef(new Map<string, Outcome<Item>>());
   const run: Bulk<Item>['run'] = async (items, send) => {
     setRunning(true);
     for (const item of items) {
-      const before = done.current.get(item);
+      const before = done.current.get(id(item));
       if (before && !before.error) continue;
       // After a temporary error the first call may still have been applied, so the retry reuses its idempotency key.
       const key = before?.error instanceof Problem && before.error.isTemporary ? before.key : crypto.randomUUID();
@@ -38,7 +39,7 @@ export function useBulk<Item>(): Bulk<Item> {
         (data) => ({ data }),
         (error: Error) => ({ error }),
       );
-      done.current.set(item, { item, key, ...result });
+      done.current.set(id(item), { item, key, ...result });
       setOutcomes([...done.current.values()]);
       // After a 401, the remaining calls would fail too.
       if ('error' in result && result.error instanceof Problem && result.error.status === 401) break;

@@ -9,8 +9,10 @@ import { useSave } from '../api/useSave';
 import { useDraftValue } from '../drafts';
 import { money, perPeriod } from '../format/price';
 import { quantity } from '../format/refusal';
+import { countsComputers } from '../format/seats';
 import { dateText } from '../format/time';
-import { Callout } from '../ui/Callout';
+import { ChangePreview } from '../preview/ChangePreview';
+import { Callout, SentenceList } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { QueryResult } from '../ui/QueryResult';
 import { AmountList } from './AmountList';
@@ -83,7 +85,9 @@ export function ChangeForm({ license, subscription, onClose }: Props) {
       />
       <NewAllowances {...shown} />
       {isChange ? (
-        <QueryResult query={preview}>{(preview) => <Cost preview={preview} />}</QueryResult>
+        <QueryResult query={preview}>
+          {(preview) => <Cost preview={preview} hasComputers={countsComputers(license)} />}
+        </QueryResult>
       ) : (
         <Text size="sm" c="dimmed">
           You see the exact price before you confirm. The license key stays the same.
@@ -93,8 +97,8 @@ export function ChangeForm({ license, subscription, onClose }: Props) {
   );
 }
 
-function Cost({ preview }: { preview: Preview }) {
-  const { currency, lines, total, amount_due, waits } = preview;
+function Cost({ preview, hasComputers }: { preview: Preview; hasComputers: boolean }) {
+  const { currency, lines, total, amount_due, waits, license, losses } = preview;
   const adjustment = total - lines.reduce((sum, { amount }) => sum + amount, 0);
   const line = (name: string, amount: number) => [name, money(amount, currency)] as const;
   return (
@@ -117,41 +121,12 @@ function Cost({ preview }: { preview: Preview }) {
         {!waits && 'The change applies at once. '}Renewals cost {money(preview.recurring_amount, currency)}{' '}
         {perPeriod(preview.price)}, before taxes and discounts.
       </Text>
-      <Losses {...preview.losses} />
+      {license ? (
+        <ChangePreview preview={license} hasComputers={hasComputers} isForBuyer warnings={losses.warnings} />
+      ) : (
+        <SentenceList tone="warn" title="What your team loses" sentences={losses.warnings} />
+      )}
     </>
-  );
-}
-
-function Losses({
-  seats,
-  seats_in_use,
-  seats_over,
-  holders,
-  assigned_over,
-  entitlements,
-  warnings,
-}: Preview['losses']) {
-  if (seats_over + assigned_over + entitlements.length + warnings.length === 0) return null;
-  return (
-    <Callout tone="warn" title="What your team loses">
-      <ul>
-        {warnings.map((warning) => (
-          <li key={warning}>{warning}</li>
-        ))}
-        {seats_over > 0 && (
-          <li>
-            {seats_in_use} seats are in use{holders.length > 0 && `: ${holders.join(', ')}`}. Nobody is stopped, but
-            nobody new gets in until {seats_over + 1} of them are released.
-          </li>
-        )}
-        {assigned_over > 0 && (
-          <li>
-            {seats + assigned_over} people have a named seat. They keep it, but only {seats} can work at the same time.
-          </li>
-        )}
-        {entitlements.length > 0 && <li>Features that are removed or reduced: {entitlements.join(', ')}.</li>}
-      </ul>
-    </Callout>
   );
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Record } from '../api/queries';
-import { canUndo, changesLine } from './changes';
+import { changesLine, earlierPlan } from './changes';
 
 const edit = (command: string, changes: Record['changes']) => ({ event: 'changed', command, changes }) as Record;
 
@@ -16,10 +16,9 @@ test('an edit is shown with the values before and after', () => {
   expect(changesLine(edit('create_license', undefined))).toBe('');
 });
 
-test('only edits with known values before can be undone', () => {
-  expect(canUndo(edit('update_plan', [{ field: 'seats', before: 5, after: 8 }]))).toBe(true);
-  expect(canUndo(edit('update_plan', [{ field: 'seats', after: 8 }]))).toBe(false);
-  expect(canUndo(edit('update_license', [{ field: 'key_hint', before: 'AAAAA', after: 'BBBBB' }]))).toBe(false);
-  expect(canUndo(edit('update_customer', [{ field: 'name', before: 'A', after: 'B' }]))).toBe(false);
-  expect(canUndo(edit('update_license', []))).toBe(false);
+test('only edits of a plan with known values before are undone from their record', () => {
+  const seats = { field: 'seats', before: 5, after: 8 };
+  expect(earlierPlan(edit('update_plan', [seats]))).toEqual({ seats: 5 });
+  expect(earlierPlan(edit('update_plan', [seats, { field: 'name', after: 'Pro' }]))).toBeUndefined();
+  expect(earlierPlan(edit('update_license', [seats]))).toBeUndefined();
 });

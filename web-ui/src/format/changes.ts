@@ -1,4 +1,5 @@
 // What an edit changed, as text.
+import type { Schemas } from '../api/client';
 import type { License, Record } from '../api/queries';
 import type { Role } from '../auth/login';
 import { ROLES } from './person';
@@ -36,12 +37,12 @@ interface ChangeText {
   after: string;
 }
 
-export const fieldName = (field: string) =>
+const fieldName = (field: string) =>
   FIELDS[field] ??
   PLAN_SETTINGS[field]?.label ??
   (field.startsWith('units.') ? field.replace('units.', 'Amount of ') : field.replaceAll('_', ' '));
 
-export function fieldText(command: string | null | undefined, field: string, value: unknown): string {
+function fieldText(command: string | null | undefined, field: string, value: unknown): string {
   if (field === 'seats' && value == null) return command === 'update_license' ? "the plan's number" : '–';
   if (field === 'expires_at') return value ? dateText(String(value)) : 'never';
   if (field === 'updates_until') return value ? dateText(String(value), UTC) : 'no end';
@@ -91,22 +92,8 @@ export const changesLine = (record: Record) =>
     .join('; ')
     .replaceAll('\n', ', ');
 
-const UNDOABLE = ['update_license', 'extend_license', 'update_plan'];
-
-/** Whether the edit can be undone. A key change cannot, because only the hash of the old key was stored. */
-export const canUndo = ({ event, command, changes = [] }: Record) =>
-  event === 'changed' &&
-  UNDOABLE.includes(command ?? '') &&
-  changes.length > 0 &&
-  changes.every(({ field, before }) => before !== undefined && field !== 'key_hint');
-
-/** The current value of a license's field, as in audit records. */
-export function licenseField({ plan, product, seats, expires_at, entitlements }: License, field: string): unknown {
-  const fields: { [field: string]: unknown } = {
-    plan: `${product.code}:${plan.code}`,
-    seats: seats.own,
-    expires_at,
-    entitlements,
-  };
-  return fields[field];
+/** The change that sets a plan's values from before this record again, if all of them are known. */
+export function earlierPlan({ command, changes = [] }: Record): Schemas['PlanChange'] | undefined {
+  if (command !== 'update_plan' || changes.length === 0 || changes.some(({ before }) => before === undefined)) return;
+  return Object.fromEntries(changes.map(({ field, before }) => [field, before]));
 }

@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
-import { extendedUntil } from './license';
+import type { License } from '../api/queries';
+import { standingText } from './license';
 
-test('a license is extended from its own end, or from today if it has expired', () => {
-  const now = Date.parse('2026-12-18T10:00:00Z');
-  const until = (expires_at: string | null, months: number) => extendedUntil({ expires_at }, months, now);
-  expect(until('2027-01-31T23:59:59.999Z', 1)).toBe('2027-02-28');
-  expect(until('2027-01-06T23:59:59.999Z', 12)).toBe('2028-01-06');
-  expect(until('2026-03-01T23:59:59.999Z', 12)).toBe('2027-12-18');
+const expires_at = '2027-01-31T23:59:59.999Z';
+
+test.each([
+  [{ status: 'expired', expires_at }, 'The license does not work, because it expired on 31 Jan 2027.'],
+  [{ status: 'suspended', expires_at }, 'The license is suspended, and its end is 31 Jan 2027.'],
+  [{ status: 'active', term: { seconds: 30 * 86_400 } }, 'The license is active, and ends 30 days after first use.'],
+])('the message after a change says whether the license works', (license, text) => {
+  expect(standingText(license as License)).toBe(text);
 });

@@ -1,21 +1,11 @@
 import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
-import { addMonths, dateInputValue, dateText, durationText, endOfDay } from './time';
+import { dateText, durationText } from './time';
 import { UTC, vendorZone } from './timeZone';
 
 /** Such as "Example GmbH: CODITECT Team". */
 export const licenseName = ({ customer, product, plan }: Pick<License, 'customer' | 'product' | 'plan'>) =>
   `${customer.name}: ${product.name} ${plan.name}`;
-
-/** The new last day of a license: extended from its end, or from today if that has passed. */
-export function extendedUntil({ expires_at }: Pick<License, 'expires_at'>, months: number, now = Date.now()): string {
-  const start = Math.max(now, Date.parse(expires_at ?? '') || 0);
-  const date = dateInputValue(new Date(start).toISOString());
-  const lastOfMonth = `${date.slice(0, 8)}31`;
-  // As on the server, the end of a month stays the end of a month.
-  const endsMonth = start === Date.parse(endOfDay(addMonths(lastOfMonth, 0)));
-  return addMonths(endsMonth ? lastOfMonth : date, months);
-}
 
 export const replacedText = ({ key_hint, replaced_at }: Schemas['ReplacedKey']) =>
   `The key …${key_hint} was replaced on ${dateText(replaced_at)}.`;
@@ -45,6 +35,19 @@ export const furtherDates = ({ term, late_seconds, updates_until, updates_second
 /** What follows a license's end date, such as ", then Free". Empty if the license expires. */
 export const thenText = ({ falls_back_to }: Pick<License, 'falls_back_to'>) =>
   falls_back_to ? `, then ${falls_back_to.name}` : '';
+
+/** A license's status and end, for the message after a change. */
+export function standingText(license: License): string {
+  const { status, expires_at } = license;
+  if (status === 'revoked') return 'The license is revoked.';
+  const term = waitingTerm(license);
+  const end = expires_at ? dateText(expires_at) : term;
+  if (status === 'expired') return `The license does not work, because it expired on ${end}.`;
+  if (status === 'suspended') return `The license is suspended${end ? `, and its end is ${end}` : ''}.`;
+  const state = status === 'active' ? 'is active' : `starts on ${dateText(license.starts_at)}`;
+  const ends = end ? `ends ${expires_at ? 'on ' : ''}${end}${thenText(license)}` : 'never ends';
+  return overdueText(license) ?? `The license ${state}, and ${ends}.`;
+}
 
 /** Whether a license works, and for how long. */
 export function worksText({ status, expires_at, plan, falls_back_to, fell_back }: License): string {

@@ -23,7 +23,7 @@ export const boughtSeats = ({
 /** Such as "1 seat", "3 computers" or "unlimited seats". */
 export const seatCount = (seats: number, noun = 'seat') => `${seatNumber(seats)} ${noun}${seats === 1 ? '' : 's'}`;
 
-export const countsComputers = ({ seat }: Pick<License, 'seat'>) => seat === 'activation';
+export const countsComputers = ({ seat }: Partial<Pick<License, 'seat'>>) => seat === 'activation';
 
 /** How offers, payments, plans and licenses say that their seats are named. */
 type Named = { kind?: string; license_kind?: string; holder?: string; plan?: { holder?: string } };

@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
 import { sheetEnd, sheetStart } from './csv';
-import { extendedUntil } from './license';
 import { dateInputValue, dateText, endOfDay, startOfDay } from './time';
 import { setVendorZone, UTC, vendorZone } from './timeZone';
 
@@ -26,22 +25,6 @@ test('the end of a day of another zone is exported as a time in UTC', () => {
   const end = endOfDay('2027-06-30', UTC);
   expect([dateText(end), sheetEnd(end)]).toEqual(['1 Jul 2027', '2027-07-01 00:00:00']);
   expect([dateText(end, UTC), sheetEnd(end, UTC)]).toEqual(['30 Jun 2027', '2027-06-30']);
-});
-
-test('an extension keeps the end of a month across a change of the clocks', () => {
-  setVendorZone('America/Los_Angeles');
-  expect(extendedUntil({ expires_at: endOfDay('2027-02-28') }, 1, 0)).toBe('2027-03-31');
-});
-
-test.each([
-  ['2027-01-30T23:59:59.999Z', 1, '2027-02-28'],
-  ['2027-04-30T23:59:59.999Z', 1, '2027-05-31'],
-  ['2027-04-30T12:00:00.000Z', 1, '2027-05-30'],
-  ['2027-02-28T23:59:59.999Z', 12, '2028-02-29'],
-  ['2028-02-28T23:59:59.999Z', 1, '2028-03-28'],
-  ['2028-02-29T23:59:59.999Z', 12, '2029-02-28'],
-])('%s is extended by %i months as on the server', (expires_at, months, until) => {
-  expect(extendedUntil({ expires_at }, months, 0)).toBe(until);
 });
 
 test.each(['', '275760-09-13'])('the date "%s" is left for the server to refuse', (date) => {

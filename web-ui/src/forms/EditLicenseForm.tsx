@@ -1,105 +1,93 @@
 import { Select, Textarea } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { useQuery } from '@tanstack/react-query';
-import { api, body } from '../api/client';
+import { useState } from 'react';
 import { type License, queries } from '../api/queries';
-import { useSave } from '../api/useSave';
+import { useIsSite } from '../api/sites';
 import { useDraft } from '../drafts';
 import { followsStripe } from '../format/billing';
 import { entitlementsProblem, entitlementsText, parseEntitlements } from '../format/entitlements';
-import { licenseChangeEffects } from '../format/plan';
-import { boughtSeats, countsComputers, seatNumber } from '../format/seats';
+import { boughtSeats, countsComputers, seatCount, seatNoun, seatNumber } from '../format/seats';
+import { ChangeDialog } from '../preview/ChangeDialog';
 import { Callout } from '../ui/Callout';
-import { FormDialog } from '../ui/FormDialog';
+import { ErrorMessage } from '../ui/ErrorMessage';
 import { asksForLargeEntitlements, LargeEntitlements } from './LargeEntitlements';
 import { SeatsInput } from './SeatsInput';
-import { useConflict } from './useConflict';
-import { useFieldErrors } from './useFieldErrors';
-
-const toValues = (license: License) => ({
-  plan: license.plan.id as string,
-  seats: (license.seats.own ?? '') as number | '',
-  entitlements: entitlementsText(license.entitlements),
-});
 
 export function EditLicenseForm({ license, onClose }: { license: License; onClose: () => void }) {
   const plans = useQuery(queries.allPlans);
-  const form = useForm({ initialValues: toValues(license), validate: { entitlements: entitlementsProblem } });
-  const { base = license, conflictNote } = useConflict({
-    item: license,
-    read: ({ id }) => body(api.GET('/api/v1/licenses/{id}', { params: { path: { id } } })),
-    toValues,
-    form,
+  const isSite = useIsSite();
+  const [isLarge, setLarge] = useState(false);
+  const form = useForm({
+    initialValues: {
+      plan: license.plan.id as string,
+      seats: (license.seats.own ?? '') as number | '',
+      entitlements: entitlementsText(license.entitlements),
+    },
+    validate: { entitlements: entitlementsProblem },
+    onValuesChange: () => setLarge(false),
   });
   useDraft(form);
-  const save = useSave({
-    send: ({ plan, seats, entitlements, isConfirmed }: typeof form.values & { isConfirmed: boolean }, header) =>
-      api.PATCH('/api/v1/licenses/{id}', {
-        params: { path: { id: base.id }, header },
-        body: {
-          plan: plan === base.plan.id ? undefined : plan,
-          seats: seats === '' ? null : seats,
-          entitlements: parseEntitlements(entitlements),
-          confirm_large_entitlements: isConfirmed || undefined,
-          if_version: base.version,
-        },
-      }),
-    successMessage: () => 'The license was saved.',
-    onDone: onClose,
-  });
-  const error = useFieldErrors(form, save.error, { plan: {}, seats: {}, entitlements: {} });
-  const isLarge = asksForLargeEntitlements(save.error);
+  const [{ values }, initial] = [form, form.getInitialValues()];
+  // Only edited values are sent, so that another person's change of the others stays.
+  const edits = form.isValid() && {
+    ...(values.plan !== initial.plan && { plan: values.plan }),
+    ...(values.seats !== initial.seats && { seats: values.seats === '' ? null : values.seats }),
+    ...(values.entitlements !== initial.entitlements && { entitlements: parseEntitlements(values.entitlements) }),
+  };
+  const change = (confirm_large_entitlements: boolean) =>
+    edits && Object.keys(edits).length > 0 ? { ...edits, confirm_large_entitlements } : undefined;
   const own =
     plans.data?.items.filter(
-      ({ id, product, archived }) => product === license.product.id && (!archived || id === base.plan.id),
+      ({ id, product, archived }) => product === license.product.id && (!archived || id === initial.plan),
     ) ?? [];
-  const plan = own.find(({ id }) => id === form.values.plan);
-  const seats = form.values.seats === '' ? null : form.values.seats;
-  const effects = plan ? licenseChangeEffects(base, plan, seats) : [];
-  const personal = countsComputers(plan ?? base) ? 5 : 1;
-  if (base.redeemable && (seats ?? plan?.seats ?? 0) > Math.max(personal, boughtSeats(base.seats))) {
-    effects.push('The license is redeemable, so any of its users can take it with all its seats.');
-  }
+  const plan = own.find(({ id }) => id === values.plan);
   return (
-    <FormDialog
-      title={`Edit plan and ${countsComputers(base) ? 'computers' : 'seats'}`}
+    <ChangeDialog
+      title={`Edit plan and ${countsComputers(license) ? 'computers' : 'seats'}`}
       submit={isLarge ? 'Save anyway' : 'Save'}
-      busy={save.isPending}
-      error={error ?? plans.error}
-      note={isLarge ? <LargeEntitlements /> : conflictNote(save)}
-      onSubmit={form.onSubmit((values) => save.mutate({ ...values, isConfirmed: isLarge }))}
+      license={license}
+      kind="update"
+      change={change(isLarge)}
+      previewed={change(true)}
+      form={form}
+      fields={{ plan: {}, seats: {}, entitlements: {} }}
+      note={isLarge ? <LargeEntitlements /> : undefined}
+      successMessage={(after) =>
+        `The license has ${after.plan.name} with ${seatCount(boughtSeats(after.seats), seatNoun(after))}.`
+      }
+      onError={(problem) => asksForLargeEntitlements(problem) && setLarge(true)}
       onClose={onClose}
     >
-      {followsStripe(base) && (
+      {followsStripe(license) && (
         <Callout tone="warn" title="This license follows a subscription">
           A change here charges nothing, and lasts until the plan or seats change at Stripe. To charge for it, use the
           license's Billing panel.
         </Callout>
       )}
+      {plans.error && <ErrorMessage error={plans.error} />}
       <Select
         label="Plan"
         allowDeselect={false}
+        disabled={isSite}
         data={own.map(({ id, name }) => ({ value: id, label: name }))}
         {...form.getInputProps('plan')}
       />
       <SeatsInput
-        label={countsComputers(plan ?? base) ? 'Computers' : 'Seats'}
+        label={countsComputers(plan ?? license) ? 'Computers' : 'Seats'}
         description={`Leave empty to use the plan's number${plan ? ` (${seatNumber(plan.seats)})` : ''}.`}
         fallback={plan?.seats}
         {...form.getInputProps('seats')}
       />
-      {effects.length > 0 && (
-        <Callout tone="warn" title="What this means">
-          {effects.join(' ')}
-        </Callout>
+      {!isSite && (
+        <Textarea
+          label="Entitlements"
+          description="One per line: a name, or name = value. They override those of the plan."
+          autosize
+          minRows={2}
+          {...form.getInputProps('entitlements')}
+        />
       )}
-      <Textarea
-        label="Entitlements"
-        description="One per line: a name, or name = value. They override those of the plan."
-        autosize
-        minRows={2}
-        {...form.getInputProps('entitlements')}
-      />
-    </FormDialog>
+    </ChangeDialog>
   );
 }

@@ -1,16 +1,12 @@
 // Extra seats until a date.
 import { NumberInput, Text } from '@mantine/core';
 import { useForm } from '@mantine/form';
-import { api, body } from '../api/client';
 import type { License } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { seatCount, seatNoun } from '../format/seats';
-import { addMonths, dateInputValue, endOfDay, today } from '../format/time';
-import { FormDialog } from '../ui/FormDialog';
+import { addMonths, dateInputValue, dateText, endOfDay, today } from '../format/time';
+import { ChangeDialog } from '../preview/ChangeDialog';
 import { LastDayInput } from './LastDayInput';
-import { useConflict } from './useConflict';
-import { useFieldErrors } from './useFieldErrors';
 
 const SEATS = 'Enter a number from 1 to 10,000,000.';
 const DATE = 'Choose today or a later date.';
@@ -26,38 +22,23 @@ export function ExtraSeatsForm({ license, onClose }: { license: License; onClose
     initialValues: toValues(license),
     validate: { seats: (seats) => (Number(seats) > 0 ? null : SEATS), until: (date) => (date ? null : DATE) },
   });
-  const { base = license, conflictNote } = useConflict({
-    item: license,
-    read: ({ id }) => body(api.GET('/api/v1/licenses/{id}', { params: { path: { id } } })),
-    toValues,
-    form,
-  });
   useDraft(form);
-  const save = useSave({
-    send: ({ seats, until }: typeof form.values, header) =>
-      api.POST('/api/v1/licenses/{id}/extra-seats', {
-        params: { path: { id: base.id }, header },
-        body: { seats: Number(seats), until: endOfDay(until), if_version: base.version },
-      }),
-    successMessage: () => `The extra ${noun}s were saved.`,
-    onDone: onClose,
-  });
-  const error = useFieldErrors(form, save.error, { seats: { message: SEATS }, until: { message: DATE } });
-  const { limit, overage, extra } = base.seats;
-  const regular = seatCount(limit - overage - (extra?.seats ?? 0), noun);
   return (
-    <FormDialog
+    <ChangeDialog
       title={`Extra ${noun}s until a date`}
-      submit="Save"
-      busy={save.isPending}
-      error={error}
-      note={conflictNote(save)}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      license={license}
+      kind="extra_seats"
+      change={{ seats: Number(form.values.seats), until: endOfDay(form.values.until) }}
+      form={form}
+      fields={{ seats: { message: SEATS }, until: { message: DATE } }}
+      successMessage={({ seats: { extra } }) =>
+        extra ? `The license has ${seatCount(extra.seats, `extra ${noun}`)} until ${dateText(extra.until)}.` : ''
+      }
       onClose={onClose}
     >
       <NumberInput
         label={`Extra ${noun}s`}
-        description={`In addition to the license's ${regular}.`}
+        description={`In addition to the license's regular ${noun}s.`}
         min={1}
         allowDecimal={false}
         allowNegative={false}
@@ -66,9 +47,8 @@ export function ExtraSeatsForm({ license, onClose }: { license: License; onClose
       />
       <LastDayInput {...form.getInputProps('until')} />
       <Text size="sm" c="dimmed">
-        After this day the license has {regular} again. Nobody is stopped then, but nobody new gets in until a seat is
-        free.
+        After this day nobody is stopped, but nobody new gets in until a seat is free.
       </Text>
-    </FormDialog>
+    </ChangeDialog>
   );
 }

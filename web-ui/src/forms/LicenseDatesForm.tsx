@@ -1,16 +1,13 @@
 // A license's late period and its end of updates.
 import { NumberInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
-import { api, body } from '../api/client';
 import type { License } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
+import { standingText } from '../format/license';
 import { DAY, dateInputValue, endOfDay, inUnits, toSeconds } from '../format/time';
 import { UTC } from '../format/timeZone';
-import { FormDialog } from '../ui/FormDialog';
+import { ChangeDialog } from '../preview/ChangeDialog';
 import { LastDayInput } from './LastDayInput';
-import { useConflict } from './useConflict';
-import { useFieldErrors } from './useFieldErrors';
 
 const toValues = ({ late_seconds, updates_until }: License) => ({
   late_days: inUnits(late_seconds, DAY),
@@ -49,42 +46,25 @@ export function DateInputs({
 
 export function LicenseDatesForm({ license, onClose }: { license: License; onClose: () => void }) {
   const form = useForm({ initialValues: toValues(license) });
-  const { base = license, conflictNote } = useConflict({
-    item: license,
-    read: ({ id }) => body(api.GET('/api/v1/licenses/{id}', { params: { path: { id } } })),
-    toValues,
-    form,
-  });
   useDraft(form);
-  const before = toValues(base);
-  const save = useSave({
-    send: ({ late_days, updates_until }: typeof form.values, header) =>
-      api.PATCH('/api/v1/licenses/{id}', {
-        params: { path: { id: base.id }, header },
-        body: {
-          late_seconds: toSeconds(late_days, DAY) ?? 0,
-          // The stored date may have a time of day, which an unchanged date must not move.
-          ...(updates_until !== before.updates_until && {
-            updates_until: updates_until ? endOfDay(updates_until, UTC) : null,
-          }),
-          if_version: base.version,
-        },
-      }),
-    successMessage: () => 'The license was saved.',
-    onDone: onClose,
-  });
-  const error = useFieldErrors(form, save.error, DATE_FIELDS);
+  const [{ late_days, updates_until }, initial] = [form.values, form.getInitialValues()];
+  // Only edited values are sent. The stored date may have a time of day, which an unchanged date must not move.
+  const change = {
+    ...(late_days !== initial.late_days && { late_seconds: toSeconds(late_days, DAY) ?? 0 }),
+    ...(updates_until !== initial.updates_until && { updates_until: endOfDay(updates_until, UTC) || null }),
+  };
   return (
-    <FormDialog
+    <ChangeDialog
       title="Late period and updates"
-      submit="Save"
-      busy={save.isPending}
-      error={error}
-      note={conflictNote(save)}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      license={license}
+      kind="update"
+      change={Object.keys(change).length > 0 ? change : undefined}
+      form={form}
+      fields={DATE_FIELDS}
+      successMessage={(after) => `The dates were saved. ${standingText(after)}`}
       onClose={onClose}
     >
       <DateInputs form={form} />
-    </FormDialog>
+    </ChangeDialog>
   );
 }

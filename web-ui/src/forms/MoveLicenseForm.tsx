@@ -1,37 +1,35 @@
 import { Checkbox, Text } from '@mantine/core';
 import { useForm } from '@mantine/form';
+import { useState } from 'react';
 import { api } from '../api/client';
 import type { License } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
+import { ChangeDialog } from '../preview/ChangeDialog';
+import type { Header } from '../preview/changes';
 import { Callout } from '../ui/Callout';
-import { FormDialog } from '../ui/FormDialog';
 import { CustomerSelect } from './CustomerSelect';
-import { useFieldErrors } from './useFieldErrors';
 
 export function MoveLicenseForm({ license, onClose }: { license: License; onClose: () => void }) {
+  const [from] = useState(license.customer);
   const form = useForm({
     initialValues: { customer: '', redeemable: false },
-    validate: { customer: (id) => (id && id !== license.customer.id ? null : 'Choose another customer.') },
+    validate: { customer: (id) => (id && id !== from.id ? null : 'Choose another customer.') },
   });
   useDraft(form);
-  const move = useSave({
-    send: async ({ customer, redeemable }: typeof form.values, header) => {
-      const params = { path: { id: license.id }, header };
-      const moved = await api.POST('/api/v1/licenses/{id}/move', { params, body: { customer } });
-      return moved.error || !redeemable ? moved : api.PATCH('/api/v1/licenses/{id}', { params, body: { redeemable } });
-    },
-    successMessage: ({ customer }) => `The license now belongs to ${customer.name}.`,
-    onDone: onClose,
-  });
-  const error = useFieldErrors(form, move.error, { customer: {} });
+  const { customer, redeemable } = form.values;
+  const makeRedeemable = (header: Header) =>
+    api.PATCH('/api/v1/licenses/{id}', { params: { path: { id: license.id }, header }, body: { redeemable } });
   return (
-    <FormDialog
+    <ChangeDialog
       title="Move to another customer"
       submit="Move license"
-      busy={move.isPending}
-      error={error}
-      onSubmit={form.onSubmit((values) => move.mutate(values))}
+      license={license}
+      kind="move"
+      change={{ customer }}
+      followUp={redeemable ? makeRedeemable : undefined}
+      form={form}
+      fields={{ customer: {} }}
+      successMessage={({ customer }) => `The license now belongs to ${customer.name}.`}
       onClose={onClose}
     >
       <CustomerSelect
@@ -50,14 +48,12 @@ export function MoveLicenseForm({ license, onClose }: { license: License; onClos
       />
       {license.rules ? (
         <Callout tone="warn" title="The rules move too">
-          The rules of {license.customer.name} still apply afterwards, and may refuse the new customer. Check them on
-          this page.
+          The rules of {from.name} still apply afterwards, and may refuse the new customer. Check them on this page.
         </Callout>
       ) : null}
       <Text size="sm">
-        Applications keep running. To lock <b>{license.customer.name}</b> out, make a new key afterwards and end the
-        sessions.
+        Applications keep running. To lock <b>{from.name}</b> out, make a new key afterwards and end the sessions.
       </Text>
-    </FormDialog>
+    </ChangeDialog>
   );
 }

@@ -17,7 +17,7 @@ import { METER_CHECKS, meterFields } from '../meters/values';
 import { FormDialog } from '../ui/FormDialog';
 import { Disclosure } from './Disclosure';
 import { asksForLargeEntitlements, LargeEntitlements } from './LargeEntitlements';
-import { PlanDifference } from './PlanDifference';
+import { PlanDifference, usePlanPreview } from './PlanDifference';
 import { ActivationSettings, ForeverWarning, OfflineFor } from './plan/ActivationSettings';
 import { FreePlanSelect } from './plan/FreePlanSelect';
 import { KindChoice } from './plan/KindChoice';
@@ -88,7 +88,9 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
       plan ? [`${name} was saved.`, ...site_notices.slice(0, 2)].join(' ') : `${name} was created.`,
     onDone: (saved) => meterWarnings(saved).length === 0 && finish(saved),
   });
-  const error = useFieldErrors(form, save.error, { ...meterFields(form.values), ...FIELDS });
+  const review = base && isReviewing ? changeOf(base, form.values) : undefined;
+  const preview = usePlanPreview(base, review && endingBorrowing(review));
+  const error = useFieldErrors(form, preview.error ?? save.error, { ...meterFields(form.values), ...FIELDS });
   const note = conflictNote(save);
   const { kind } = form.values;
   const isActivated = hasActivations(form.values);
@@ -98,8 +100,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
 
   const saved = save.data;
   if (saved && meterWarnings(saved).length > 0) return <MeterWarnings plan={saved} onClose={() => finish(saved)} />;
-  if (base && isReviewing) {
-    const review = changeOf(base, form.values);
+  if (base && review) {
     const isLarge = asksForLargeEntitlements(save.error);
     const isEmpty = Object.keys(review).length === 0;
     return (
@@ -107,8 +108,8 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
         title={`Review changes of ${base.name}`}
         submit={isEmpty ? 'Close' : isLarge ? 'Save anyway' : 'Save these changes'}
         busy={save.isPending}
-        waits={note !== null}
-        error={save.error}
+        waits={note !== null || !(isEmpty || preview.data)}
+        error={preview.error ?? save.error}
         note={isLarge ? <LargeEntitlements /> : note}
         onSubmit={() =>
           isEmpty
@@ -128,7 +129,7 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
           </Button>
         }
       >
-        <PlanDifference plan={base} change={review} />
+        <PlanDifference plan={base} change={review} preview={preview} />
       </FormDialog>
     );
   }

@@ -16,15 +16,16 @@ export const sentence = (text: string) =>
  * names, with the message to show if the API's own is not for users. Returns the error unless the inputs show all of it.
  */
 export function useFieldErrors(
-  form: Form,
+  form: Form | undefined,
   problem: Problem | null,
   fields: { [field: string]: { input?: string; message?: string | ((problem: string) => string) } },
+  movesFocus = true,
 ): Problem | null {
   const names = Object.keys(fields);
   const { at, all } = fieldErrors(problem, names);
   // biome-ignore lint/correctness/useExhaustiveDependencies: run once per response
   useEffect(() => {
-    if (!problem) return;
+    if (!problem || !form) return;
     const shown = names.filter((name) => at[name]);
     const inputOf = (name: string) => fields[name]?.input ?? name;
     const textOf = (name: string) => {
@@ -32,7 +33,7 @@ export function useFieldErrors(
       return typeof message === 'string' ? message : message(at[name] ?? '');
     };
     form.setErrors(Object.fromEntries(shown.map((name) => [inputOf(name), textOf(name)])));
-    if (shown[0]) form.getInputNode(inputOf(shown[0]))?.focus();
+    if (shown[0] && movesFocus) form.getInputNode(inputOf(shown[0]))?.focus();
   }, [problem]);
   return all ? null : problem;
 }

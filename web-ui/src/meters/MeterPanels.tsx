@@ -1,9 +1,11 @@
 // One panel for each meter of a license, for staff and for customers.
+
 import { Button, Menu } from '@mantine/core';
 import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { billing } from '../api/billing';
 import type { License } from '../api/queries';
+import { useIsSite } from '../api/sites';
 import { useAccount, usePermissions } from '../auth/login';
 import { BuyTopUp } from '../billing/BuyTopUp';
 import { ErrorMessage } from '../ui/ErrorMessage';
@@ -35,8 +37,10 @@ function MeterPanel({ license, meter }: { license: License; meter: Meter }) {
   const topUps = useQuery(meters.topUps(license.id));
   const holds = useQuery({ ...meters.holds(license.id), enabled: showsHolds });
   const error = topUps.error ?? (showsHolds && holds.error);
-  const mayGive = may.sell && !license.trial && license.status !== 'revoked';
-  const mayLower = may.sell && meter.used > meter.from_top_ups;
+  // Only its grant changes the meters of a site.
+  const mayChange = !useIsSite(may.sell) && may.sell;
+  const mayGive = mayChange && !license.trial && license.status !== 'revoked';
+  const mayLower = mayChange && meter.used > meter.from_top_ups;
   const isBuyer = !isStaff && may.pay;
   const sold = useQuery({ ...billing.ofLicense(license.id), enabled: isBuyer }).data;
   const buy = isBuyer && sold?.top_ups && <BuyTopUp license={license} sold={sold} meter={name} />;

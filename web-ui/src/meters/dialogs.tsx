@@ -7,7 +7,8 @@ import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { dateText, endOfDay, today } from '../format/time';
 import { LastDayInput } from '../forms/LastDayInput';
-import { useFieldErrors } from '../forms/useFieldErrors';
+import { ChangeDialog } from '../preview/ChangeDialog';
+import { ANY_REASON } from '../preview/changes';
 import { FormDialog } from '../ui/FormDialog';
 import { AmountInput } from './AmountInput';
 import type { Hold, Meter, TopUp } from './queries';
@@ -32,34 +33,26 @@ export function TopUpForm({ license: id, meter, known, onClose }: Props & { mete
   useDraft(form);
   const [earlier] = useState(known);
   const reference = form.values.reference ?? suggested;
-  const save = useSave({
-    send: ({ amount, until }: typeof form.values, header) =>
-      api.POST('/api/v1/licenses/{id}/top-ups', {
-        params: { path: { id }, header },
-        body: {
-          meter: meter.name,
-          amount: Number(amount),
-          reference: reference.trim(),
-          until: until ? endOfDay(until) : undefined,
-        },
-      }),
-    successMessage: (added) =>
-      earlier.some(({ id }) => id === added.id)
-        ? 'A top-up with this reference exists already. Nothing was added.'
-        : 'The top-up was added.',
-    onDone: onClose,
-  });
+  const { amount, until } = form.values;
   return (
-    <FormDialog
+    <ChangeDialog
       title={`Add a top-up of ${meter.name}`}
       submit="Add top-up"
-      busy={save.isPending}
-      error={useFieldErrors(form, save.error, {
-        amount: {},
-        reference: {},
-        until: { message: 'Choose a date in the future.' },
-      })}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      license={{ id }}
+      kind="top_up"
+      change={{
+        meter: meter.name,
+        amount: Number(amount),
+        reference: reference.trim(),
+        until: endOfDay(until) || undefined,
+      }}
+      form={form}
+      fields={{ amount: {}, reference: {}, until: { message: 'Choose a date in the future.' } }}
+      successMessage={(added) =>
+        earlier.some(({ id }) => id === added.id)
+          ? 'A top-up with this reference exists already. Nothing was added.'
+          : 'The top-up was added.'
+      }
       onClose={onClose}
     >
       <Text size="sm">The customer can spend it at once, in addition to the allowance. No payment is taken.</Text>
@@ -71,7 +64,7 @@ export function TopUpForm({ license: id, meter, known, onClose }: Props & { mete
         value={reference}
       />
       <LastDayInput description="Optional. The rest lapses after this day." {...form.getInputProps('until')} />
-    </FormDialog>
+    </ChangeDialog>
   );
 }
 
@@ -84,32 +77,25 @@ export function AllowanceForm({ license: id, meter, onClose }: Props & { meter: 
     validate: { allowance: (amount, { kind }) => (kind === 'own' && amount === '' ? 'Enter a number.' : null) },
   });
   useDraft(form);
-  const save = useSave({
-    send: ({ kind, allowance }: typeof form.values, header) =>
-      api.POST('/api/v1/licenses/{id}/allowance', {
-        params: { path: { id }, header },
-        body: {
-          meter: meter.name,
-          allowance: kind === 'own' ? Number(allowance) : undefined,
-          unlimited: kind === 'unlimited',
-        },
-      }),
-    successMessage: () => 'The allowance was saved.',
-    onDone: onClose,
-  });
+  const { kind, allowance } = form.values;
   return (
-    <FormDialog
+    <ChangeDialog
       title={`Allowance of ${meter.name}`}
-      submit="Save"
-      busy={save.isPending}
-      error={useFieldErrors(form, save.error, { allowance: {} })}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      license={{ id }}
+      kind="allowance"
+      change={{
+        meter: meter.name,
+        allowance: kind === 'own' ? Number(allowance) : undefined,
+        unlimited: kind === 'unlimited',
+      }}
+      form={form}
+      fields={{ allowance: {} }}
+      successMessage={() => 'The allowance was saved.'}
       onClose={onClose}
     >
       <Text size="sm">
         It applies at once, and while the license has this plan. If the plan's allowance is for each seat, each added or
-        removed seat changes it by that amount, but fewer seats keep their share. The {grouped(meter.used)} used in this
-        period stay used.
+        removed seat changes it by that amount, but fewer seats keep their share.
         {meter.overage > 0 && ` The overage of ${grouped(meter.overage)} stays too; to waive it, lower the count.`}
       </Text>
       <Radio.Group aria-label="Kind of allowance" {...form.getInputProps('kind')}>
@@ -127,7 +113,7 @@ export function AllowanceForm({ license: id, meter, onClose }: Props & { meter: 
           {...form.getInputProps('allowance')}
         />
       )}
-    </FormDialog>
+    </ChangeDialog>
   );
 }
 
@@ -137,22 +123,18 @@ export function LowerForm({ license: id, meter, onClose }: Props & { meter: Mete
     validate: { by: aboveZero, reason: (text) => (text.trim() ? null : 'Enter a reason.') },
   });
   useDraft(form);
-  const save = useSave({
-    send: ({ by, reason }: typeof form.values, header) =>
-      api.POST('/api/v1/licenses/{id}/lower-use', {
-        params: { path: { id }, header },
-        body: { meter: meter.name, by: Number(by), reason: reason.trim() },
-      }),
-    successMessage: ({ used }) => `The count is now ${grouped(used)}.`,
-    onDone: onClose,
-  });
+  const lowered = { meter: meter.name, by: Number(form.values.by) };
   return (
-    <FormDialog
+    <ChangeDialog
       title={`Lower the count of ${meter.name}`}
       submit="Lower the count"
-      busy={save.isPending}
-      error={useFieldErrors(form, save.error, { by: {}, reason: {} })}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      license={{ id }}
+      kind="lower_use"
+      change={{ ...lowered, reason: form.values.reason.trim() }}
+      previewed={lowered.by > 0 ? { ...lowered, ...ANY_REASON } : undefined}
+      form={form}
+      fields={{ by: {}, reason: {} }}
+      successMessage={({ used }) => `The count is now ${grouped(used)}.`}
       onClose={onClose}
     >
       <Text size="sm">
@@ -161,33 +143,27 @@ export function LowerForm({ license: id, meter, onClose }: Props & { meter: Mete
       </Text>
       <AmountInput label="Lower by" data-autofocus {...form.getInputProps('by')} />
       <TextInput label="Reason" description="For the audit log" maxLength={200} {...form.getInputProps('reason')} />
-    </FormDialog>
+    </ChangeDialog>
   );
 }
 
 export function RemoveDialog({ license: id, topUp, onClose }: Props & { topUp: TopUp }) {
-  const save = useSave({
-    send: (top_up: string, header) =>
-      api.POST('/api/v1/licenses/{id}/remove-top-up', { params: { path: { id }, header }, body: { top_up } }),
-    successMessage: () => 'The top-up was removed.',
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <ChangeDialog
       title={`Remove the top-up ${topUp.reference}`}
       submit="Remove top-up"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(topUp.id)}
+      license={{ id }}
+      kind="remove_top_up"
+      change={{ top_up: topUp.id }}
+      successMessage={() => 'The top-up was removed.'}
       onClose={onClose}
     >
       <Text size="sm">
-        The license loses the {grouped(topUp.left)} {topUp.meter} left of it.{' '}
         {topUp.held > 0 && `Applications can still spend the ${grouped(topUp.held)} that they hold. `}
         No payment is refunded. This cannot be undone, and the reference cannot be used again.
       </Text>
-    </FormDialog>
+    </ChangeDialog>
   );
 }
 

@@ -28,20 +28,3 @@ export const meterReason = (reason: string) =>
     .replace(/^(\S+ \d+ until )(\S+Z)/, (_, start, end) => start + dateText(end))
     .replace(/^(\S+ \d+ used, )(\d+)/, (_, start, overage) => start + grouped(Number(overage)))
     .replace(/^(\S+ (?:by )?)(\d+)/, (_, start, amount) => start + grouped(Number(amount)));
-
-/** What a license loses with the meters that its new terms lack, one sentence each. */
-export const lostMeters = (names: string[], after: PlanMeters) =>
-  names
-    .filter((name) => !Object.hasOwn(after, name))
-    .map((name) => `Applications can no longer spend ${name}, not even from top-ups.`);
-
-/** What new meters of a plan do to its licenses, one sentence each. */
-export function meterEffects(before: PlanMeters, after: PlanMeters): string[] {
-  const kept = Object.keys(before).filter((name) => Object.hasOwn(after, name));
-  const renewed = kept.filter((name) => before[name]?.period !== after[name]?.period);
-  return [
-    'The meters apply at once. What a license has used stays, and so does its own allowance.',
-    ...renewed.map((name) => `The next reset of ${name} moves.`),
-    ...lostMeters(Object.keys(before), after),
-  ];
-}

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../api/queries';
 import { changeOf, toTerms, toValues } from '../forms/plan/values';
-import { meterEffects, meterLines, meterReason, type PlanMeters } from './text';
+import { meterLines, meterReason, type PlanMeters } from './text';
 import { NEW_METER } from './values';
 
 const meters: PlanMeters = {
@@ -36,5 +36,4 @@ test('the review names every term, and each meter that is removed', () => {
     '9,007,199,254,740,991 pages a month for each seat, 50 overage, 1,000 offline',
     'unlimited scans, counted by day',
   ]);
-  expect(meterEffects(meters, {}).join()).toContain('no longer spend pages');
 });

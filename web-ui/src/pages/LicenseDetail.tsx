@@ -4,9 +4,8 @@ import { useQuery } from '@tanstack/react-query';
 import { Link, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
 import { Timeline } from '../activity/Timeline';
-import { api } from '../api/client';
 import { type License, queries } from '../api/queries';
-import { useSave } from '../api/useSave';
+import { useIsSite } from '../api/sites';
 import { usePermissions } from '../auth/login';
 import { BillingPanel } from '../billing/BillingPanel';
 import { LicenseEnd } from '../billing/LicenseEnd';
@@ -15,7 +14,6 @@ import { ActivationsPlot } from '../computers/ActivationsPlot';
 import { Computers } from '../computers/Computers';
 import { billingText } from '../format/billing';
 import { furtherDates, overdueText, reasonText, replacedText, thenText, waitingTerm } from '../format/license';
-import { quantity } from '../format/refusal';
 import { countsComputers, isUnlimited, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import { EditLicenseForm } from '../forms/EditLicenseForm';
@@ -26,6 +24,7 @@ import { LicenseDatesForm } from '../forms/LicenseDatesForm';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
 import { MoveLicenseForm } from '../forms/MoveLicenseForm';
 import { RotateKeyForm } from '../forms/RotateKeyForm';
+import { ReinstateDialog, StopDialog, UndoDialog } from '../forms/statusDialogs';
 import { TrialKey, useTrialKey } from '../integrate/TrialKey';
 import { LicenseMeters } from '../meters/LicenseMeters';
 import { PeakChart } from '../plots/PeakChart';
@@ -40,7 +39,6 @@ import { Callout } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
 import { CustomerLink } from '../ui/CustomerName';
 import { FactList } from '../ui/FactList';
-import { ReasonDialog } from '../ui/FormDialog';
 import { LicenseStatus } from '../ui/licenseColumns';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult, ResourcePage } from '../ui/QueryResult';
@@ -48,8 +46,9 @@ import { countFact } from '../ui/SeatUsage';
 import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 
-type Dialog =
-  'change' | 'extra' | 'extend' | 'updates' | 'suspend' | 'revoke' | 'key' | 'assign' | 'dates' | 'move' | 'rule:new';
+type Change =
+  'change' | 'extra' | 'extend' | 'updates' | 'dates' | 'move' | 'suspend' | 'reinstate' | 'revoke' | 'undo';
+type Dialog = Change | 'key' | 'assign' | 'rule:new';
 
 const SOURCES = { staff: 'staff', billing: 'billing', grant: "the vendor's grant" };
 const BACK = { to: '/licenses', name: 'Licenses' } as const;
@@ -182,8 +181,9 @@ function Shown({ license }: { license: License }) {
       {dialog === 'updates' && <ExtendUpdatesForm license={license} onClose={close} />}
       {dialog === 'dates' && <LicenseDatesForm license={license} onClose={close} />}
       {dialog === 'move' && <MoveLicenseForm license={license} onClose={close} />}
-      {dialog === 'suspend' && <Suspend license={license} onClose={close} />}
-      {dialog === 'revoke' && <Revoke license={license} onClose={close} />}
+      {(dialog === 'suspend' || dialog === 'revoke') && <StopDialog kind={dialog} license={license} onClose={close} />}
+      {dialog === 'reinstate' && <ReinstateDialog license={license} onClose={close} />}
+      {dialog === 'undo' && <UndoDialog license={license} onClose={close} />}
       {dialog === 'assign' && <AssignSeatForm license={license} onClose={close} />}
       {dialog === 'key' && <RotateKeyForm license={license} onClose={close} onDone={setKey} />}
       <LicenseKeyDialog license={key === trialKey ? null : key} onClose={() => setKey(null)} />
@@ -205,15 +205,7 @@ function Until({ time, next }: { time: string; next: string }) {
 
 function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialog) => void }) {
   const may = usePermissions();
-  const all = !license.suspensions?.some(({ source }) => source === 'staff');
-  const reinstate = useSave({
-    send: (_: undefined, header) =>
-      api.POST('/api/v1/licenses/{id}/reinstate', { params: { path: { id: license.id }, header }, body: { all } }),
-    successMessage: (after) =>
-      after.status === 'suspended'
-        ? `The license is still suspended. ${reasonText(after)}`
-        : 'The license is reinstated.',
-  });
+  const isSite = useIsSite();
   if (license.status === 'revoked') return null;
   const seats = countsComputers(license) ? 'computers' : 'seats';
   const ends = !license.trial && Boolean(license.expires_at ?? license.term ?? license.fell_back);
@@ -257,9 +249,7 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
         </Button>
       )}
       {license.status === 'suspended' ? (
-        <Button loading={reinstate.isPending} onClick={() => reinstate.mutate(undefined)}>
-          {all ? 'Reinstate anyway' : 'Reinstate'}
-        </Button>
+        <Button onClick={() => onOpen('reinstate')}>Reinstate</Button>
       ) : (
         <Button variant="default" onClick={() => onOpen('suspend')}>
           Suspend
@@ -289,60 +279,14 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
             <Menu.Item onClick={() => onOpen('assign')}>Prepare named seats …</Menu.Item>
           )}
           {!countsComputers(license) && <Menu.Item onClick={() => onOpen('rule:new')}>Add a rule …</Menu.Item>}
-          <Menu.Item onClick={() => onOpen('move')}>Move to another customer …</Menu.Item>
+          {!isSite && <Menu.Item onClick={() => onOpen('move')}>Move to another customer …</Menu.Item>}
+          {license.can_undo && <Menu.Item onClick={() => onOpen('undo')}>Undo the last change …</Menu.Item>}
           <Menu.Item c="var(--usher-bad)" onClick={() => onOpen('revoke')}>
             Revoke …
           </Menu.Item>
         </Menu.Dropdown>
       </Menu>
     </>
-  );
-}
-
-interface DialogProps {
-  license: License;
-  onClose: () => void;
-}
-
-function whoGoesOn(license: License) {
-  if (countsComputers(license)) return 'Each activated computer stops at its next check, or when its permit runs out.';
-  const { sessions } = license.seats;
-  if (sessions === 0) return 'No seat is in use.';
-  return `${quantity(sessions, 'live session')} ${sessions === 1 ? 'ends' : 'end'} at the next heartbeat.`;
-}
-
-const chargeNote = ({ billing }: License) =>
-  billing &&
-  !['canceling', 'ended'].includes(billing.state) &&
-  ' Stripe continues to charge for its subscription until you cancel that.';
-
-function Suspend({ license, onClose }: DialogProps) {
-  const save = useSave({
-    send: (reason: string, header) =>
-      api.POST('/api/v1/licenses/{id}/suspend', { params: { path: { id: license.id }, header }, body: { reason } }),
-    successMessage: () => 'The license is suspended.',
-    onDone: onClose,
-  });
-  return (
-    <ReasonDialog title="Suspend the license" submit="Suspend" save={save} onClose={onClose}>
-      Nobody can take a seat until you reinstate the license. {whoGoesOn(license)}
-      {chargeNote(license)}
-    </ReasonDialog>
-  );
-}
-
-function Revoke({ license, onClose }: DialogProps) {
-  const save = useSave({
-    send: (reason: string, header) =>
-      api.POST('/api/v1/licenses/{id}/revoke', { params: { path: { id: license.id }, header }, body: { reason } }),
-    successMessage: () => 'The license was revoked.',
-    onDone: onClose,
-  });
-  return (
-    <ReasonDialog title="Revoke the license" submit="Revoke license" save={save} onClose={onClose}>
-      This cannot be undone: the key never works again. {whoGoesOn(license)} To stop a license temporarily, suspend it.
-      {chargeNote(license)}
-    </ReasonDialog>
   );
 }
 

@@ -10,12 +10,9 @@ import { addressesIn } from '../format/addresses';
 import { licenseName, replacedKeyIn } from '../format/license';
 import { keyHint } from '../format/pasted';
 import { quantity } from '../format/refusal';
-import { BulkExtendForm } from '../forms/BulkExtendForm';
-import { BulkReasonForm } from '../forms/BulkReasonForm';
+import { BulkActions } from '../forms/BulkActions';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
 import { NewLicenseForm } from '../forms/NewLicenseForm';
-import { endSessionsOf } from '../seats/endSessions';
-import { BulkBar } from '../ui/BulkBar';
 import { Callout } from '../ui/Callout';
 import { ExportButton } from '../ui/ExportButton';
 import { ImportButton } from '../ui/ImportButton';
@@ -26,7 +23,7 @@ import { EmptyState } from '../ui/QueryResult';
 import { SearchBox } from '../ui/SearchBox';
 import { PagedTable, SortSelect } from '../ui/Table';
 import { useDialog } from '../ui/useDialog';
-import { type Selection, useSelection } from '../ui/useSelection';
+import { useSelection } from '../ui/useSelection';
 
 const STATUSES: Schemas['Status'][] = ['active', 'suspended', 'expired', 'revoked', 'not_started'];
 const ENDS = [30, 60, 90] as const;
@@ -192,59 +189,5 @@ export function Page() {
       {dialog === 'new' && <NewLicenseForm onClose={close} onDone={({ license_key }) => setKey(license_key)} />}
       <LicenseKeyDialog license={key} onClose={() => setKey(null)} />
     </PageLayout>
-  );
-}
-
-function BulkActions({ selection }: { selection: Selection<License> }) {
-  const { dialog: asked, open, close } = useDialog<'extend' | 'suspend' | 'sessions'>();
-  const { rows } = selection;
-  const done = () => {
-    close();
-    selection.clear();
-  };
-  const sessions = rows.reduce((sum, { seats }) => sum + seats.sessions, 0);
-  const dialog = { items: rows, name: licenseName, onClose: close, onDone: done };
-  return (
-    <BulkBar selection={selection}>
-      <Button variant="default" onClick={() => open('extend')}>
-        Extend
-      </Button>
-      <Button variant="default" onClick={() => open('suspend')}>
-        Suspend
-      </Button>
-      {sessions > 0 && (
-        <Button variant="default" onClick={() => open('sessions')}>
-          End sessions
-        </Button>
-      )}
-      <ExportButton name="licenses" read={async () => ({ items: rows })} columns={licenseExport} />
-      {asked === 'extend' && <BulkExtendForm licenses={rows} onClose={close} onDone={done} />}
-      {asked === 'suspend' && (
-        <BulkReasonForm
-          {...dialog}
-          title={`Suspend ${quantity(rows.length, 'license')}`}
-          submit="Suspend"
-          send={({ id }, reason, header) =>
-            api.POST('/api/v1/licenses/{id}/suspend', { params: { path: { id }, header }, body: { reason } })
-          }
-          successMessage={`${quantity(rows.length, 'license')} suspended.`}
-        >
-          Nobody can take a seat of these licenses until you reinstate them. {quantity(sessions, 'live session')} will
-          end at the next heartbeat.
-        </BulkReasonForm>
-      )}
-      {asked === 'sessions' && (
-        <BulkReasonForm
-          {...dialog}
-          title="End all sessions"
-          submit={`End ${quantity(sessions, 'session')}`}
-          send={({ id }, reason) => endSessionsOf(id, reason)}
-          successMessage={`${quantity(sessions, 'session')} ended.`}
-        >
-          This frees the seats of {quantity(rows.length, 'license')}. The applications show the reason, and may request
-          new seats.
-        </BulkReasonForm>
-      )}
-    </BulkBar>
   );
 }

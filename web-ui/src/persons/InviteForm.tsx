@@ -13,7 +13,7 @@ import { AddressInput } from '../forms/AddressInput';
 import { CustomerSelect } from '../forms/CustomerSelect';
 import { RoleSelect } from '../forms/RoleSelect';
 import { useFieldErrors } from '../forms/useFieldErrors';
-import { Callout } from '../ui/Callout';
+import { Failures } from '../ui/Failures';
 import { FormDialog } from '../ui/FormDialog';
 
 type Invited = Schemas['PersonWithLink'];
@@ -69,7 +69,13 @@ export function InviteForm(props: { customer?: string; onClose: () => void; onIn
       submit={isMany ? `Create ${quantity(addresses.length, 'invitation link')}` : 'Create invitation link'}
       busy={bulk.isRunning}
       error={error}
-      note={isMany && failed.length > 0 ? <Failed outcomes={failed} count={addresses.length} /> : undefined}
+      note={
+        isMany && failed.length > 0 ? (
+          <Failures failed={failed} count={addresses.length} verb="were invited">
+            <div>Close this dialog to see the links of the others.</div>
+          </Failures>
+        ) : undefined
+      }
       onSubmit={form.onSubmit(submit)}
       onClose={props.onClose}
     >
@@ -95,20 +101,5 @@ export function InviteForm(props: { customer?: string; onClose: () => void; onIn
         />
       )}
     </FormDialog>
-  );
-}
-
-function Failed({ outcomes, count }: { outcomes: Outcome<string>[]; count: number }) {
-  return (
-    <Callout tone="warn" title={`${count - outcomes.length} of ${count} were invited`} alert>
-      <ul>
-        {outcomes.map(({ item, error }) => (
-          <li key={item}>
-            <b>{item}</b>: {error?.message}
-          </li>
-        ))}
-      </ul>
-      <div>Close this dialog to see the links of the others.</div>
-    </Callout>
   );
 }

@@ -1,16 +1,19 @@
 // Assigns seats to one or several e-mail addresses.
 import { Autocomplete, Checkbox } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
+import { notifications } from '@mantine/notifications';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, Problem } from '../api/client';
 import { type License, queries } from '../api/queries';
-import { useDraftValue } from '../drafts';
+import { useBulk } from '../api/useBulk';
+import { discardDraft, draftKey, useDraftValue } from '../drafts';
 import { addressesIn } from '../format/addresses';
 import { quantity } from '../format/refusal';
 import { pasteInOneLine } from '../forms/AddressInput';
 import { fieldErrors } from '../forms/fieldErrors';
-import { BulkDialog } from '../ui/BulkDialog';
+import { Failures } from '../ui/Failures';
+import { FormDialog } from '../ui/FormDialog';
 
 export function AssignSeatForm(props: {
   license: License;
@@ -21,7 +24,7 @@ export function AssignSeatForm(props: {
   const { license, onClose } = props;
   const [text, setText] = useDraftValue(props.email ?? '');
   const [isMissing, setMissing] = useState(false);
-  const [problem, setProblem] = useState<Problem | null>(null);
+  const bulk = useBulk<string>();
   const [mails, setMails] = useState(true);
   const isNamed = license.plan.holder === 'named_user' && Boolean(license.kind);
   const [asked] = useDebouncedValue(text, 200);
@@ -34,30 +37,37 @@ export function AssignSeatForm(props: {
   });
   const found = persons.data?.pages.flatMap(({ items }) => items) ?? [];
   const names = new Map(found.map((person) => [person.email, person.name]));
-  const { at } = fieldErrors(problem, ['email']);
   // Text that is not an address is sent unchanged, so that the server explains what is wrong.
   const items = isMany ? addresses : text.trim() ? [addresses[0] ?? text.trim()] : [];
+  const failed = bulk.outcomes.filter(({ item, error }) => error && items.includes(item));
+  const error = failed[0]?.error;
+  const { at } = fieldErrors(!isMany && error instanceof Problem ? error : null, ['email']);
+  const submit = async () => {
+    setMissing(items.length === 0);
+    const draft = draftKey();
+    const outcomes = await bulk.run(items, (email, header) =>
+      api.POST('/api/v1/licenses/{id}/assign', {
+        params: { path: { id: license.id }, header },
+        body: { email, mail: (isNamed && mails) || undefined },
+      }),
+    );
+    if (items.length === 0 || outcomes.some(({ item, error }) => error && items.includes(item))) return;
+    discardDraft(draft);
+    notifications.show({
+      message: isMany ? `${quantity(items.length, 'seat')} assigned.` : `Seat assigned to ${items[0]}.`,
+    });
+    onClose();
+  };
+  const action = isMany ? `Assign ${quantity(addresses.length, 'seat')}` : 'Assign';
   return (
-    <BulkDialog
+    <FormDialog
       title={isMany ? 'Assign seats' : 'Assign a seat'}
-      submit={isMany ? `Assign ${quantity(addresses.length, 'seat')}` : 'Assign'}
-      items={items}
-      name={(email) => email}
-      send={(email, header) =>
-        api.POST('/api/v1/licenses/{id}/assign', {
-          params: { path: { id: license.id }, header },
-          body: { email, mail: (isNamed && mails) || undefined },
-        })
-      }
-      validate={() => {
-        setMissing(items.length === 0);
-        return items.length > 0;
-      }}
-      successMessage={isMany ? `${quantity(addresses.length, 'seat')} assigned.` : `Seat assigned to ${items[0]}.`}
-      onFailed={([first]) => setProblem(!isMany && first?.error instanceof Problem ? first.error : null)}
-      hidesErrors={!isMany && at.email !== undefined}
+      submit={isMany && error ? 'Try the others again' : action}
+      busy={bulk.isRunning}
+      error={at.email ? null : error}
+      note={isMany && error ? <Failures failed={failed} count={items.length} verb="went through" /> : undefined}
+      onSubmit={submit}
       onClose={onClose}
-      onDone={onClose}
     >
       <Autocomplete
         label="E-mail"
@@ -92,6 +102,6 @@ export function AssignSeatForm(props: {
           onChange={(event) => setMails(event.currentTarget.checked)}
         />
       )}
-    </BulkDialog>
+    </FormDialog>
   );
 }

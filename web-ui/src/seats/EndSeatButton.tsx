@@ -2,7 +2,7 @@ import { Button } from '@mantine/core';
 import type { Session } from '../api/queries';
 import { useSave } from '../api/useSave';
 import { quantity } from '../format/refusal';
-import { ReasonDialog } from '../ui/FormDialog';
+import { ReasonDialog } from '../ui/ReasonDialog';
 import { useDialog } from '../ui/useDialog';
 import { endSessions } from './endSessions';
 import { hostName } from './sessionTable';

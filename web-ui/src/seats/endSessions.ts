@@ -3,7 +3,7 @@ import { readAll, type Session } from '../api/queries';
 
 const ENDED = ['SESSION_NOT_FOUND', 'SESSION_RELEASED', 'SESSION_EXPIRED', 'SESSION_REVOKED'];
 
-/** Ends sessions. A session that has already ended is not an error. */
+/** Ends sessions, and returns their number. A session that has already ended is not an error. */
 export async function endSessions(sessions: Pick<Session, 'session'>[], reason: string) {
   for (const { session } of sessions) {
     const header = { 'Idempotency-Key': crypto.randomUUID() };
@@ -13,7 +13,7 @@ export async function endSessions(sessions: Pick<Session, 'session'>[], reason: 
       if (!ENDED.includes(error.code)) throw error;
     });
   }
-  return { response: new Response() };
+  return { data: sessions.length, response: new Response() };
 }
 
 /** All live sessions of a license. */

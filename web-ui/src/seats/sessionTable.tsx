@@ -12,7 +12,7 @@ import { dateTimeText, durationText } from '../format/time';
 import { countsText } from '../format/units';
 import { CopyIcon } from '../ui/CopyIcon';
 import { Namesake } from '../ui/CustomerName';
-import { ReasonDialog } from '../ui/FormDialog';
+import { ReasonDialog } from '../ui/ReasonDialog';
 import { Status } from '../ui/Status';
 import { type Column, TableFrame, TableRow } from '../ui/Table';
 import { RelativeTime } from '../ui/Time';

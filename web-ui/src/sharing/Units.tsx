@@ -1,15 +1,14 @@
 // Each unit of a license as a bar: used, reserved, set aside for the queue, and free.
 import { Button, Group, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
-import { api } from '../api/client';
 import type { License } from '../api/queries';
 import { sharing, type UnitLevel } from '../api/sharing';
-import { useSave } from '../api/useSave';
+import { useIsSite } from '../api/sites';
 import { usePermissions } from '../auth/login';
 import { isUnlimited } from '../format/seats';
 import { dateText } from '../format/time';
 import { countsText } from '../format/units';
-import { ErrorMessage } from '../ui/ErrorMessage';
+import { ChangeDialog } from '../preview/ChangeDialog';
 import { Panel } from '../ui/PageLayout';
 import { QueryResult } from '../ui/QueryResult';
 import { RowButton } from '../ui/RowButton';
@@ -28,6 +27,7 @@ export function Units({ license }: { license: License }) {
   const { dialog, open, close } = useDialog<'own-units' | 'add-units' | 'further-unit' | 'scheduler'>();
   const query = useQuery(sharing.units(license.id));
   const may = usePermissions();
+  const isSite = useIsSite(may.sell);
   const levels = query.data?.units ?? [];
   const units = levels.filter(({ unit }) => unit !== 'seats');
   const limited = levels.filter(({ unit, amount }) => unit !== 'seats' || !isUnlimited(amount) || units.length === 0);
@@ -43,7 +43,7 @@ export function Units({ license }: { license: License }) {
       {may.support && action('scheduler', 'Token for a scheduler')}
       {maySell && action('own-units', 'Amounts')}
       {maySell && action('add-units', 'Add until a date')}
-      {maySell && action('further-unit', 'Further unit')}
+      {maySell && !isSite && action('further-unit', 'Further unit')}
     </>
   );
   return (
@@ -77,11 +77,7 @@ export function Units({ license }: { license: License }) {
 
 function Level({ license, level, mayEnd }: { license: License; level: UnitLevel; mayEnd: boolean }) {
   const { unit, amount, additions } = level;
-  const end = useSave({
-    send: (id: string, header) =>
-      api.POST('/api/v1/licenses/{id}/end-addition', { params: { path: { id: license.id }, header }, body: { id } }),
-    successMessage: () => 'The addition has ended. Live sessions continue.',
-  });
+  const { dialog, open, close } = useDialog<`end-addition:${string}`>();
   // After an amount was lowered, more can be in use than there is.
   const whole = Math.max(1, amount, level.in_use + level.reserved + level.set_aside);
   return (
@@ -110,14 +106,25 @@ function Level({ license, level, mayEnd }: { license: License; level: UnitLevel;
           <Group key={id} gap="xs" className="small">
             <span className="dim">Includes {text}</span>
             {mayEnd && (
-              <RowButton of={text} onClick={() => end.mutate(id)}>
+              <RowButton of={text} onClick={() => open(`end-addition:${id}`)}>
                 End now
               </RowButton>
+            )}
+            {dialog === `end-addition:${id}` && (
+              <ChangeDialog
+                title={`End the addition of ${text}`}
+                submit="End now"
+                danger
+                license={license}
+                kind="end_addition"
+                change={{ id }}
+                successMessage={() => 'The addition has ended. Live sessions continue.'}
+                onClose={close}
+              />
             )}
           </Group>
         );
       })}
-      {end.error && <ErrorMessage error={end.error} />}
     </section>
   );
 }

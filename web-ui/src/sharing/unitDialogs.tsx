@@ -8,7 +8,7 @@ import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { addMonths, endOfDay, today } from '../format/time';
 import { LastDayInput } from '../forms/LastDayInput';
-import { useFieldErrors } from '../forms/useFieldErrors';
+import { ChangeDialog } from '../preview/ChangeDialog';
 import { CopyIcon } from '../ui/CopyIcon';
 import { FormDialog } from '../ui/FormDialog';
 import { useUnitSearch } from './useUnitSearch';
@@ -26,25 +26,21 @@ export function OwnUnitsForm({ license, units, onClose }: Props) {
   const form = useForm({ initialValues: { amounts: units.map(({ own }) => own ?? ('' as const)) } });
   useDraft(form);
   const { shown, search } = useUnitSearch(units);
-  const save = useSave({
-    send: ({ amounts }: typeof form.values, header) => {
-      const all = units.map(
-        ({ unit }, place) => [unit, typeof amounts[place] === 'number' ? amounts[place] : null] as const,
-      );
-      const own = Object.fromEntries(all.filter((_, place) => form.isDirty(`amounts.${place}`)));
-      return api.PATCH('/api/v1/licenses/{id}/units', { params: { path: { id: license.id }, header }, body: { own } });
-    },
-    successMessage: () => 'The amounts were saved.',
-    onDone: onClose,
+  const edited = units.flatMap(({ unit }, place) => {
+    const amount = form.values.amounts[place];
+    return amount === form.getInitialValues().amounts[place]
+      ? []
+      : [[unit, typeof amount === 'number' ? amount : null]];
   });
-  const inputs = Object.fromEntries(units.map(({ unit }, place) => [`own.${unit}`, { input: `amounts.${place}` }]));
   return (
-    <FormDialog
+    <ChangeDialog
       title="Amounts of this license"
-      submit="Save"
-      busy={save.isPending}
-      error={useFieldErrors(form, save.error, inputs)}
-      onSubmit={form.onSubmit((values) => (form.isDirty() ? save.mutate(values) : onClose()))}
+      license={license}
+      kind="units"
+      change={edited.length > 0 ? { own: Object.fromEntries(edited) } : undefined}
+      form={form}
+      fields={Object.fromEntries(units.map(({ unit }, place) => [`own.${unit}`, { input: `amounts.${place}` }]))}
+      successMessage={() => 'The amounts were saved.'}
       onClose={onClose}
     >
       {search}
@@ -62,7 +58,7 @@ export function OwnUnitsForm({ license, units, onClose }: Props) {
       <Text size="sm" c="dimmed">
         A smaller amount stops nobody, but nobody new gets in until enough is free.
       </Text>
-    </FormDialog>
+    </ChangeDialog>
   );
 }
 
@@ -75,25 +71,17 @@ export function FurtherUnitForm({ license, units, onClose }: Props) {
   useDraft(form);
   const name = form.values.name.trim().toLowerCase();
   const known = units.find(({ unit, only_here }) => only_here && unit === name);
-  const save = useSave({
-    send: ({ amount }: typeof form.values, header) =>
-      api.PATCH('/api/v1/licenses/{id}/units', {
-        params: { path: { id: license.id }, header },
-        body:
-          amount === '' && known
-            ? { remove_units: [name] }
-            : { units: { [name]: { amount: Number(amount), counting: known?.counting } } },
-      }),
-    successMessage: () => 'The units were saved.',
-    onDone: onClose,
-  });
+  const { amount } = form.values;
+  const unit = { amount: Number(amount), counting: known?.counting };
   return (
-    <FormDialog
+    <ChangeDialog
       title="A unit for this license alone"
-      submit="Save"
-      busy={save.isPending}
-      error={useFieldErrors(form, save.error, { units: { input: 'name' } })}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      license={license}
+      kind="units"
+      change={amount === '' && known ? { remove_units: [name] } : { units: { [name]: unit } }}
+      form={form}
+      fields={{ units: { input: 'name' } }}
+      successMessage={() => 'The units were saved.'}
       onClose={onClose}
     >
       <TextInput label="Name" description="One that the plan lacks" data-autofocus {...form.getInputProps('name')} />
@@ -103,7 +91,7 @@ export function FurtherUnitForm({ license, units, onClose }: Props) {
         {...COUNT}
         {...form.getInputProps('amount')}
       />
-    </FormDialog>
+    </ChangeDialog>
   );
 }
 
@@ -116,22 +104,17 @@ export function AddUnitsForm({ license, units, onClose }: Props) {
     },
   });
   useDraft(form);
-  const save = useSave({
-    send: ({ unit, count, until }: typeof form.values, header) =>
-      api.POST('/api/v1/licenses/{id}/add-units', {
-        params: { path: { id: license.id }, header },
-        body: { unit, count: Number(count), until: endOfDay(until) },
-      }),
-    successMessage: () => 'The units were added.',
-    onDone: onClose,
-  });
+  const { unit, count, until } = form.values;
   return (
-    <FormDialog
+    <ChangeDialog
       title="Add units until a date"
       submit="Add"
-      busy={save.isPending}
-      error={useFieldErrors(form, save.error, { unit: {}, count: {}, until: {} })}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      license={license}
+      kind="add_units"
+      change={{ unit, count: Number(count), until: endOfDay(until) }}
+      form={form}
+      fields={{ unit: {}, count: {}, until: {} }}
+      successMessage={() => 'The units were added.'}
       onClose={onClose}
     >
       <SimpleGrid cols={2} spacing="sm">
@@ -146,7 +129,7 @@ export function AddUnitsForm({ license, units, onClose }: Props) {
         />
       </SimpleGrid>
       <LastDayInput description="Additions add up, and each ends automatically." {...form.getInputProps('until')} />
-    </FormDialog>
+    </ChangeDialog>
   );
 }
 

@@ -14,3 +14,17 @@ export function Callout(props: { tone?: 'warn' | 'bad'; title?: string; alert?: 
     </div>
   );
 }
+
+/** A note with a list of sentences, or nothing if there are none. */
+export function SentenceList({ sentences, ...callout }: { tone?: 'warn'; title?: string; sentences: string[] }) {
+  if (sentences.length < 2) return sentences[0] ? <Callout {...callout}>{sentences[0]}</Callout> : null;
+  return (
+    <Callout {...callout}>
+      <ul>
+        {[...new Set(sentences)].map((sentence) => (
+          <li key={sentence}>{withCode(sentence)}</li>
+        ))}
+      </ul>
+    </Callout>
+  );
+}

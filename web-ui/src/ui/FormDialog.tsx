@@ -1,7 +1,7 @@
-// Dialogs with a form, and dialogs that ask for a reason.
-import { Button, Group, Modal, Stack, Text, TextInput } from '@mantine/core';
-import { type ReactNode, useState } from 'react';
-import { discardDraft, useDraftValue } from '../drafts';
+// A dialog with a form.
+import { Button, Group, Modal, Stack } from '@mantine/core';
+import type { ReactNode } from 'react';
+import { discardDraft } from '../drafts';
 import { ErrorMessage } from './ErrorMessage';
 import { useReturnFocus } from './returnFocus';
 
@@ -61,43 +61,5 @@ export function FormDialog(props: {
         </Stack>
       </form>
     </Modal>
-  );
-}
-
-/** Asks for a reason that the affected users see. */
-export function ReasonDialog(props: {
-  title: string;
-  submit: string;
-  /** Who reads the reason, if not the affected users. */
-  readers?: string;
-  save: { mutate: (reason: string) => void; isPending: boolean; error: Error | null };
-  onClose: () => void;
-  children: ReactNode;
-}) {
-  const [reason, setReason] = useDraftValue('');
-  const readers = props.readers ?? 'The affected users see it.';
-  const [missing, setMissing] = useState(false);
-  return (
-    <FormDialog
-      title={props.title}
-      submit={props.submit}
-      danger
-      busy={props.save.isPending}
-      error={props.save.error}
-      onClose={props.onClose}
-      onSubmit={() => (reason.trim() ? props.save.mutate(reason.trim()) : setMissing(true))}
-    >
-      <Text size="sm">{props.children}</Text>
-      <TextInput
-        label="Reason"
-        description={readers}
-        placeholder="Moved to another machine"
-        maxLength={200}
-        value={reason}
-        error={missing && !reason.trim() ? `Enter a reason. ${readers}` : null}
-        onChange={(event) => setReason(event.currentTarget.value)}
-        data-autofocus
-      />
-    </FormDialog>
   );
 }

@@ -1,0 +1,21 @@
+// What a change would do to a license, as the server has computed it.
+import { Stack, Text } from '@mantine/core';
+import type { Schemas } from '../api/client';
+import { SentenceList } from '../ui/Callout';
+import { DiffTable } from '../ui/DiffTable';
+import { differences, type Wording } from './differences';
+
+/** `warnings` are further losses. */
+export function ChangePreview(props: Wording & { preview: Schemas['LicensePreview']; warnings?: string[] }) {
+  const { preview, warnings = [] } = props;
+  const rows = differences(preview, props);
+  const losing = props.isForBuyer ? 'What your team loses' : 'Who loses access';
+  return (
+    <Stack gap="sm" aria-live="polite">
+      {rows.length > 0 ? <DiffTable rows={rows} /> : <Text size="sm">No value of the license changes now.</Text>}
+      <SentenceList tone="warn" title={losing} sentences={[...preview.losses.sentences, ...warnings]} />
+      <SentenceList title="What continues" sentences={preview.continues} />
+      <SentenceList tone="warn" sentences={preview.notes} />
+    </Stack>
+  );
+}

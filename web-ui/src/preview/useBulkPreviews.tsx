@@ -1,0 +1,45 @@
+// Previews the same change for many licenses.
+import { useQueries } from '@tanstack/react-query';
+import type { Problem, Schemas } from '../api/client';
+import type { License } from '../api/queries';
+import { countsComputers } from '../format/seats';
+import type { BulkRow } from '../forms/BulkLicenseDialog';
+import { sentence } from '../forms/useFieldErrors';
+import { type Answers, type Bodies, type Kind, previewQuery, sendPreviewed } from './changes';
+import { differences, differs } from './differences';
+import { useSettled } from './useLicenseChange';
+
+/** A license whose preview is refused is left out. `count` is the number of the others. */
+export function useBulkPreviews<K extends Kind>(licenses: License[], kind: K, change?: Bodies[K], previewed = change) {
+  const [settled, isSettled] = useSettled(previewed);
+  const queries = useQueries({ queries: licenses.map(({ id }) => previewQuery(id, kind, settled)) });
+  const rows = licenses.map((license, place): BulkRow<Answers[K]> => {
+    const { data, error, refetch } = queries[place] ?? {};
+    if (error) return { license, forecast: <span className="dim">Left out. {refusalText(error)}</span> };
+    if (!data || !change) return { license };
+    return {
+      license,
+      forecast: <Forecast license={license} preview={data} />,
+      send: async (header) => {
+        const answer = await sendPreviewed({ id: license.id, kind, change, version: data.version }, header);
+        const isOutdated = answer.response.status === 409 && (await refetch?.())?.data?.version !== data.version;
+        if (isOutdated) throw new Error('The license has changed in the meantime. Check the new preview.');
+        return answer;
+      },
+    };
+  });
+  const waits = !isSettled || queries.some(({ isFetching }) => isFetching);
+  return { rows, waits, count: queries.filter(({ error }) => !error).length };
+}
+
+const refusalText = ({ fields, message }: Problem) => sentence(fields[0]?.problem ?? message);
+
+function Forecast({ license, preview }: { license: License; preview: Schemas['LicensePreview'] }) {
+  const changes = differences(preview, { hasComputers: countsComputers(license) }).filter(differs);
+  return (
+    <>
+      {changes.map(({ name, before, after }) => `${name}: ${before} → ${after}`).join(' · ') || 'No value changes.'}
+      <div className="dim">{[...preview.losses.sentences, ...preview.continues, ...preview.notes].join(' ')}</div>
+    </>
+  );
+}
