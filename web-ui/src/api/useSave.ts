@@ -5,7 +5,7 @@ import { useRef } from 'react';
 import { discardDraft, draftKey } from '../drafts';
 import { Problem, sendChange } from './client';
 
-interface Change<Input, Output> {
+export interface Change<Input, Output> {
   /** The call, with its idempotency key. */
   send: (
     input: Input,

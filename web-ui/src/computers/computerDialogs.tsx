@@ -65,12 +65,12 @@ export function ExtendTrialForm({ license, computer, onClose }: Props) {
     validate: { until: (date) => (date ? null : 'Choose a date.') },
   });
   const save = useSave({
-    send: (ends_at: string, header) =>
+    send: ({ until }: typeof form.values, header) =>
       api.POST('/api/v1/licenses/{id}/extend-trial', {
         params: { path: { id: license.id }, header },
-        body: { activation: computer.id, ends_at },
+        body: { activation: computer.id, ends_at: endOfDay(until) },
       }),
-    successMessage: (): string => `The trial of ${name} ends on ${dateText(endOfDay(form.values.until))}.`,
+    successMessage: () => `The trial of ${name} ends on ${dateText(endOfDay(form.values.until))}.`,
     onDone: onClose,
   });
   const error = useFieldErrors(form, save.error, { ends_at: { input: 'until' } });
@@ -80,7 +80,7 @@ export function ExtendTrialForm({ license, computer, onClose }: Props) {
       submit="Save"
       busy={save.isPending}
       error={error}
-      onSubmit={form.onSubmit(({ until }) => save.mutate(endOfDay(until)))}
+      onSubmit={form.onSubmit((values) => save.mutate(values))}
       onClose={onClose}
     >
       <LastDayInput

@@ -14,7 +14,8 @@ export function OwnNameForm({ name, onClose }: { name: string; onClose: () => vo
   });
   useDraft(form);
   const save = useSave({
-    send: (name: string, header) => api.PATCH('/api/v1/me', { params: { header }, body: { name } }),
+    send: ({ name }: typeof form.values, header) =>
+      api.PATCH('/api/v1/me', { params: { header }, body: { name: name.trim() } }),
     successMessage: () => 'Your name was saved.',
     onDone: () => {
       void refreshAccount();
@@ -28,7 +29,7 @@ export function OwnNameForm({ name, onClose }: { name: string; onClose: () => vo
       submit="Save"
       busy={save.isPending}
       error={error}
-      onSubmit={form.onSubmit(({ name }) => save.mutate(name.trim()))}
+      onSubmit={form.onSubmit((values) => save.mutate(values))}
       onClose={onClose}
     >
       <TextInput label="Name" autoComplete="name" maxLength={200} data-autofocus {...form.getInputProps('name')} />

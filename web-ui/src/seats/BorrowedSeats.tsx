@@ -3,7 +3,6 @@ import { Button } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { api } from '../api/client';
 import { type License, type Loan, queries } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
 import { quantity } from '../format/refusal';
 import { dateTimeText } from '../format/time';
@@ -94,18 +93,18 @@ export function BorrowedSeats({ license }: { license: License }) {
 }
 
 function WriteOffDialog({ loan, onClose }: { loan: Loan; onClose: () => void }) {
-  const save = useSave({
-    send: (reason: string, header) =>
-      api.POST('/api/v1/sessions/{id}/write-off', { params: { path: { id: loan.session }, header }, body: { reason } }),
-    successMessage: () => `The seat of ${computer(loan)} was written off.`,
-    onDone: onClose,
-  });
   return (
     <ReasonDialog
       title={`Write off the seat of ${computer(loan)}`}
       submit="Write off"
       readers="The audit log records it."
-      save={save}
+      send={(reason, header) =>
+        api.POST('/api/v1/sessions/{id}/write-off', {
+          params: { path: { id: loan.session }, header },
+          body: { reason },
+        })
+      }
+      successMessage={() => `The seat of ${computer(loan)} was written off.`}
       onClose={onClose}
     >
       Do this only if the computer is lost. The seat is free immediately, but the computer can still run the application

@@ -1,6 +1,5 @@
 import { Button } from '@mantine/core';
 import type { Session } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { quantity } from '../format/refusal';
 import { ReasonDialog } from '../ui/ReasonDialog';
 import { useDialog } from '../ui/useDialog';
@@ -30,14 +29,15 @@ export function EndSeatButton({ sessions }: { sessions: Session[] }) {
 }
 
 function EndSeat({ name, sessions, onClose }: { name: string; sessions: Session[]; onClose: () => void }) {
-  const save = useSave({
-    send: (reason: string) => endSessions(sessions, reason),
-    successMessage: () => `The ${sessions.length === 1 ? 'session' : 'sessions'} of ${name} ended.`,
-    onDone: onClose,
-  });
   const all = sessions.length === 1 ? 'the session' : quantity(sessions.length, 'session');
   return (
-    <ReasonDialog title={`Free the seat of ${name}`} submit="End session" save={save} onClose={onClose}>
+    <ReasonDialog
+      title={`Free the seat of ${name}`}
+      submit="End session"
+      send={(reason) => endSessions(sessions, reason)}
+      successMessage={() => `The ${sessions.length === 1 ? 'session' : 'sessions'} of ${name} ended.`}
+      onClose={onClose}
+    >
       This ends {all} of {name}. The application shows the reason within its next heartbeat, and may request a new seat.
       Until then it may count as an offline app.
     </ReasonDialog>

@@ -5,7 +5,6 @@ import { Link } from '@tanstack/react-router';
 import { memo, useMemo, useState } from 'react';
 import { api } from '../api/client';
 import type { Session } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useAccount, usePermissions } from '../auth/login';
 import { unnamedComputer } from '../format/refusal';
 import { dateTimeText, durationText } from '../format/time';
@@ -174,18 +173,19 @@ const LiveRow = memo(function LiveRow(props: { name: string; rows: LiveRows; col
 const isOwnSession = (person: string | undefined, { user }: Session) => person !== undefined && user?.person === person;
 
 function EndSession({ session, asOwn, onClose }: { session: Session; asOwn: boolean; onClose: () => void }) {
-  const save = useSave({
-    send: (reason: string, header) => {
-      const request = { params: { path: { id: session.session }, header }, body: { reason } };
-      return asOwn
-        ? api.POST('/api/v1/me/sessions/{id}/revoke', request)
-        : api.POST('/api/v1/sessions/{id}/revoke', request);
-    },
-    successMessage: () => `The session of ${hostName(session)} was ended.`,
-    onDone: onClose,
-  });
   return (
-    <ReasonDialog title={`End the session of ${hostName(session)}`} submit="End session" save={save} onClose={onClose}>
+    <ReasonDialog
+      title={`End the session of ${hostName(session)}`}
+      submit="End session"
+      send={(reason, header) => {
+        const request = { params: { path: { id: session.session }, header }, body: { reason } };
+        return asOwn
+          ? api.POST('/api/v1/me/sessions/{id}/revoke', request)
+          : api.POST('/api/v1/sessions/{id}/revoke', request);
+      }}
+      successMessage={() => `The session of ${hostName(session)} was ended.`}
+      onClose={onClose}
+    >
       This frees the seat, unless another session of the same user or device shares it. The application shows the reason
       when it next contacts the server, and may request a new seat. Until then it may count as an offline app.
     </ReasonDialog>

@@ -1,31 +1,25 @@
 import { Text } from '@mantine/core';
 import type { ReactNode } from 'react';
+import type { Change } from '../api/useSave';
 import { useReason } from '../forms/useReason';
-import { FormDialog } from './FormDialog';
+import { SaveDialog } from './SaveDialog';
 
-/** Asks for a reason that the affected users see. */
-export function ReasonDialog(props: {
+interface Props<Output> extends Change<string, Output> {
   title: string;
   submit: string;
   /** Who reads the reason, if not the affected users. */
   readers?: string;
-  save: { mutate: (reason: string) => void; isPending: boolean; error: Error | null };
   onClose: () => void;
   children: ReactNode;
-}) {
-  const { form, reason, input } = useReason('Moved to another machine', props.readers);
+}
+
+/** Asks for a reason that the affected users see. */
+export function ReasonDialog<Output>({ readers, children, ...dialog }: Props<Output>) {
+  const { form, reason, input } = useReason('Moved to another machine', readers);
   return (
-    <FormDialog
-      title={props.title}
-      submit={props.submit}
-      danger
-      busy={props.save.isPending}
-      error={props.save.error}
-      onClose={props.onClose}
-      onSubmit={form.onSubmit(() => props.save.mutate(reason))}
-    >
-      <Text size="sm">{props.children}</Text>
+    <SaveDialog {...dialog} danger form={form} send={(_, header) => dialog.send(reason, header)}>
+      <Text size="sm">{children}</Text>
       {input}
-    </FormDialog>
+    </SaveDialog>
   );
 }
