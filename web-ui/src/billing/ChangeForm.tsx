@@ -12,7 +12,7 @@ import { quantity } from '../format/refusal';
 import { countsComputers } from '../format/seats';
 import { dateText } from '../format/time';
 import { ChangePreview } from '../preview/ChangePreview';
-import { Callout, SentenceList } from '../ui/Callout';
+import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { QueryResult } from '../ui/QueryResult';
 import { AmountList } from './AmountList';
@@ -98,7 +98,7 @@ export function ChangeForm({ license, subscription, onClose }: Props) {
 }
 
 function Cost({ preview, hasComputers }: { preview: Preview; hasComputers: boolean }) {
-  const { currency, lines, total, amount_due, waits, license, losses } = preview;
+  const { currency, lines, total, amount_due, waits } = preview;
   const adjustment = total - lines.reduce((sum, { amount }) => sum + amount, 0);
   const line = (name: string, amount: number) => [name, money(amount, currency)] as const;
   return (
@@ -121,11 +121,7 @@ function Cost({ preview, hasComputers }: { preview: Preview; hasComputers: boole
         {!waits && 'The change applies at once. '}Renewals cost {money(preview.recurring_amount, currency)}{' '}
         {perPeriod(preview.price)}, before taxes and discounts.
       </Text>
-      {license ? (
-        <ChangePreview preview={license} hasComputers={hasComputers} isForBuyer warnings={losses.warnings} />
-      ) : (
-        <SentenceList tone="warn" title="What your team loses" sentences={losses.warnings} />
-      )}
+      <ChangePreview preview={preview.license} hasComputers={hasComputers} isForBuyer />
     </>
   );
 }

@@ -40,7 +40,8 @@ export function PlanDifference(props: { plan: Plan; change: Change; preview: Ret
     after: termText(field, value),
   }));
   if (rows.length === 0) return <Text size="sm">No changes.</Text>;
-  const { effects = [], losing = 0, examples = [] } = props.preview.data ?? {};
+  const { licenses, sessions = 0, effects = [], losing = 0, examples = [] } = props.preview.data ?? {};
+  const totals = licenses ? [`${quantity(licenses, 'license')} with ${quantity(sessions, 'live session')}.`] : [];
   const price =
     offer?.kind === 'one_time' && typeof change.seats === 'number'
       ? [`The plan's price then buys ${seatCount(change.seats, seatNoun(plan))}.`]
@@ -49,7 +50,7 @@ export function PlanDifference(props: { plan: Plan; change: Change; preview: Ret
     <Stack gap="sm">
       <DiffTable rows={rows} />
       {props.preview.isLoading && <Loading />}
-      <SentenceList title="Who is affected" sentences={[...effects, ...price]} />
+      <SentenceList title="Who is affected" sentences={[...totals, ...effects, ...price]} />
       <SentenceList
         tone="warn"
         title={`Who loses access: ${losing > examples.length ? `${examples.length} of ` : ''}${quantity(losing, 'license')}`}

@@ -5,15 +5,14 @@ import { SentenceList } from '../ui/Callout';
 import { DiffTable } from '../ui/DiffTable';
 import { differences, type Wording } from './differences';
 
-/** `warnings` are further losses. */
-export function ChangePreview(props: Wording & { preview: Schemas['LicensePreview']; warnings?: string[] }) {
-  const { preview, warnings = [] } = props;
+export function ChangePreview(props: Wording & { preview: Schemas['LicensePreview'] }) {
+  const { preview } = props;
   const rows = differences(preview, props);
   const losing = props.isForBuyer ? 'What your team loses' : 'Who loses access';
   return (
     <Stack gap="sm" aria-live="polite">
       {rows.length > 0 ? <DiffTable rows={rows} /> : <Text size="sm">No value of the license changes now.</Text>}
-      <SentenceList tone="warn" title={losing} sentences={[...preview.losses.sentences, ...warnings]} />
+      <SentenceList tone="warn" title={losing} sentences={preview.losses.sentences} />
       <SentenceList title="What continues" sentences={preview.continues} />
       <SentenceList tone="warn" sentences={preview.notes} />
     </Stack>
