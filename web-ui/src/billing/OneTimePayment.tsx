@@ -4,12 +4,11 @@ import type { ReactNode } from 'react';
 import type { Price } from '../api/billing';
 import { api, type Schemas } from '../api/client';
 import type { License } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { keptTopUpsText } from '../format/billing';
 import { amountOf, money } from '../format/price';
 import { dateText } from '../format/time';
 import { Callout } from '../ui/Callout';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 import { AmountList } from './AmountList';
 
 export function OneTimePayment(props: {
@@ -27,19 +26,13 @@ export function OneTimePayment(props: {
   const { license, price } = props;
   const free = license.falls_back_to;
   const times = props.quantity > 1 ? ` (${props.quantity} × ${money(amountOf(price, 1), price.currency)})` : '';
-  const purchase = useSave({
-    send: (body: Schemas['NewPurchase'], header) => api.POST('/api/v1/billing/purchases', { params: { header }, body }),
-    onDone: ({ checkout_url }) => checkout_url && location.assign(checkout_url),
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={props.title}
       submit="Continue to payment"
-      busy={purchase.isPending}
-      error={purchase.error}
-      onSubmit={() =>
-        purchase.mutate({ plan_id: license.plan.id, license_id: license.id, price: price.id, ...props.order })
-      }
+      input={{ plan_id: license.plan.id, license_id: license.id, price: price.id, ...props.order }}
+      send={(body, header) => api.POST('/api/v1/billing/purchases', { params: { header }, body })}
+      onDone={({ checkout_url }) => checkout_url && location.assign(checkout_url)}
       onClose={props.onClose}
     >
       {license.expires_at && !props.renews && (
@@ -57,6 +50,6 @@ export function OneTimePayment(props: {
       <Text size="sm" c="dimmed">
         You pay once, at Stripe, which shows any taxes before you confirm. Your key stays the same.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

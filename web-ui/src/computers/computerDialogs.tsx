@@ -4,14 +4,12 @@ import { useForm } from '@mantine/form';
 import { api } from '../api/client';
 import type { Computer, Moves } from '../api/computers';
 import type { License } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useAccount } from '../auth/login';
 import { computerName, movesText, stopsText } from '../format/computers';
 import { dateInputValue, dateText, endOfDay } from '../format/time';
 import { LastDayInput } from '../forms/LastDayInput';
-import { useFieldErrors } from '../forms/useFieldErrors';
 import { Callout } from '../ui/Callout';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 
 interface Props {
   license: License;
@@ -22,26 +20,22 @@ interface Props {
 export function DeactivateDialog({ license, computer, moves, onClose }: Props & { moves?: Moves }) {
   const name = computerName(computer);
   const isStaff = useAccount()?.customer === undefined;
-  const save = useSave({
-    send: (activation: string, header) =>
-      api.POST('/api/v1/licenses/{id}/deactivate', {
-        params: { path: { id: license.id }, header },
-        body: { activation },
-      }),
-    successMessage: () => `${name} was deactivated.`,
-    onDone: onClose,
-  });
   const isFree = isStaff || license.seats.in_use > license.seats.limit;
   const isUsedUp = !isFree && moves?.left === 0;
   return (
-    <FormDialog
+    <SaveDialog
       title={`Deactivate ${name}?`}
       submit="Deactivate"
       danger
-      busy={save.isPending}
       waits={isUsedUp}
-      error={save.error}
-      onSubmit={() => save.mutate(computer.id)}
+      input={computer.id}
+      send={(activation, header) =>
+        api.POST('/api/v1/licenses/{id}/deactivate', {
+          params: { path: { id: license.id }, header },
+          body: { activation },
+        })
+      }
+      successMessage={() => `${name} was deactivated.`}
       onClose={onClose}
     >
       <Text size="sm">{stopsText(computer)}</Text>
@@ -54,7 +48,7 @@ export function DeactivateDialog({ license, computer, moves, onClose }: Props & 
             : `Another computer can take its place at once. This uses one move. ${moves ? movesText(moves) : ''}`}
         </Text>
       )}
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
@@ -64,23 +58,19 @@ export function ExtendTrialForm({ license, computer, onClose }: Props) {
     initialValues: { until: dateInputValue(computer.trial_ends_at) },
     validate: { until: (date) => (date ? null : 'Choose a date.') },
   });
-  const save = useSave({
-    send: ({ until }: typeof form.values, header) =>
-      api.POST('/api/v1/licenses/{id}/extend-trial', {
-        params: { path: { id: license.id }, header },
-        body: { activation: computer.id, ends_at: endOfDay(until) },
-      }),
-    successMessage: () => `The trial of ${name} ends on ${dateText(endOfDay(form.values.until))}.`,
-    onDone: onClose,
-  });
-  const error = useFieldErrors(form, save.error, { ends_at: { input: 'until' } });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Extend the trial of ${name}`}
       submit="Save"
-      busy={save.isPending}
-      error={error}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={{ ends_at: { input: 'until' } }}
+      send={({ until }, header) =>
+        api.POST('/api/v1/licenses/{id}/extend-trial', {
+          params: { path: { id: license.id }, header },
+          body: { activation: computer.id, ends_at: endOfDay(until) },
+        })
+      }
+      successMessage={() => `The trial of ${name} ends on ${dateText(endOfDay(form.values.until))}.`}
       onClose={onClose}
     >
       <LastDayInput
@@ -88,6 +78,6 @@ export function ExtendTrialForm({ license, computer, onClose }: Props) {
         data-autofocus
         {...form.getInputProps('until')}
       />
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -3,13 +3,11 @@ import { Button, FileButton, Text, Textarea, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { api } from '../api/client';
 import type { License } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { computerName } from '../format/computers';
 import { notUtf8, readText } from '../format/textFile';
-import { useFieldErrors } from '../forms/useFieldErrors';
 import { download } from '../ui/download';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 
 interface Props {
   license: License;
@@ -31,23 +29,20 @@ export function ActivateForm({ license, onClose }: Props) {
     form.setFieldValue('request', text ?? '');
     if (text === undefined) form.setFieldError('request', notUtf8(file));
   };
-  const save = useSave({
-    send: (body: typeof form.values, header) =>
-      api.POST('/api/v1/licenses/{id}/activate', { params: { path: { id: license.id }, header }, body }),
-    successMessage: (computer) => `${computerName(computer)} is activated. Import the downloaded file there.`,
-    onDone: ({ file, name, id }) => {
-      download(`${name ?? id}.permit`, new Blob([file], { type: 'application/octet-stream' }));
-      onClose();
-    },
-  });
-  const error = useFieldErrors(form, save.error, { request: {} });
   return (
-    <FormDialog
+    <SaveDialog
       title="Activate a computer without a network"
       submit="Activate and download"
-      busy={save.isPending}
-      error={error}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={{ request: {} }}
+      send={(body, header) =>
+        api.POST('/api/v1/licenses/{id}/activate', { params: { path: { id: license.id }, header }, body })
+      }
+      successMessage={(computer) => `${computerName(computer)} is activated. Import the downloaded file there.`}
+      onDone={({ file, name, id }) => {
+        download(`${name ?? id}.permit`, new Blob([file], { type: 'application/octet-stream' }));
+        onClose();
+      }}
       onClose={onClose}
     >
       <Textarea
@@ -78,7 +73,7 @@ export function ActivateForm({ license, onClose }: Props) {
         Copy the downloaded file to the computer and import it there. To get a fresh file, enter the same request again:
         the computer is counted only once.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
@@ -87,20 +82,16 @@ export function ReturnCodeForm({ license, onClose }: Props) {
     initialValues: { return_code: '' },
     validate: { return_code: (text) => (text.trim() ? null : 'Enter the code.') },
   });
-  const save = useSave({
-    send: (body: typeof form.values, header) =>
-      api.POST('/api/v1/licenses/{id}/deactivate', { params: { path: { id: license.id }, header }, body }),
-    successMessage: () => 'The computer was deactivated.',
-    onDone: onClose,
-  });
-  const error = useFieldErrors(form, save.error, { return_code: {} });
   return (
-    <FormDialog
+    <SaveDialog
       title="Deactivate a computer without a network"
       submit="Deactivate"
-      busy={save.isPending}
-      error={error}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={{ return_code: {} }}
+      send={(body, header) =>
+        api.POST('/api/v1/licenses/{id}/deactivate', { params: { path: { id: license.id }, header }, body })
+      }
+      successMessage={() => 'The computer was deactivated.'}
       onClose={onClose}
     >
       <TextInput
@@ -112,6 +103,6 @@ export function ReturnCodeForm({ license, onClose }: Props) {
         data-autofocus
         {...form.getInputProps('return_code')}
       />
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -2,8 +2,7 @@
 import { Text } from '@mantine/core';
 import { api } from '../api/client';
 import type { Plan } from '../api/queries';
-import { useSave } from '../api/useSave';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 
 function effectOf({ archived, kind }: Plan): string {
   if (kind === 'trial') {
@@ -18,22 +17,18 @@ function effectOf({ archived, kind }: Plan): string {
 
 export function ArchivePlanForm({ plan, onClose }: { plan: Plan; onClose: () => void }) {
   const verb = plan.archived ? 'Bring back' : 'Archive';
-  const save = useSave({
-    send: (archived: boolean, header) =>
-      api.PATCH('/api/v1/plans/{id}', { params: { path: { id: plan.id }, header }, body: { archived } }),
-    successMessage: ({ name, archived }) => `${name} is ${archived ? 'archived' : 'back'}.`,
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`${verb} ${plan.name}?`}
       submit={verb}
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(!plan.archived)}
+      input={!plan.archived}
+      send={(archived, header) =>
+        api.PATCH('/api/v1/plans/{id}', { params: { path: { id: plan.id }, header }, body: { archived } })
+      }
+      successMessage={({ name, archived }) => `${name} is ${archived ? 'archived' : 'back'}.`}
       onClose={onClose}
     >
       <Text size="sm">{effectOf(plan)}</Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -4,10 +4,8 @@ import { useForm } from '@mantine/form';
 import { Link } from '@tanstack/react-router';
 import { api } from '../api/client';
 import type { Customer } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useAccount } from '../auth/login';
-import { FormDialog } from '../ui/FormDialog';
-import { useFieldErrors } from './useFieldErrors';
+import { SaveDialog } from '../ui/SaveDialog';
 
 /** `replaces` is the person who has left, if the address is theirs. */
 export function ContactForm(props: { customer: Customer; replaces?: string; onClose: () => void }) {
@@ -19,24 +17,20 @@ export function ContactForm(props: { customer: Customer; replaces?: string; onCl
     initialValues: { name: customer.name, email: replaces ? own : (customer.email ?? own) },
     validate: { name: (value) => (value.trim() ? null : 'Enter a name.') },
   });
-  const save = useSave({
-    send: ({ name, email }: typeof form.values, header) =>
-      api.PUT('/api/v1/customers/{id}/contact', {
-        params: { path: { id: customer.id }, header },
-        body: { name: name.trim(), email: email.trim(), if_version: customer.version },
-      }),
-    successMessage: () => 'The name and the address were saved.',
-    onDone: onClose,
-  });
-  const error = useFieldErrors(form, save.error, { name: {}, email: {} });
   return (
-    <FormDialog
+    <SaveDialog
       title={replaces ? 'Choose a new contact address' : 'Edit company'}
       submit="Save"
       dismiss={replaces && 'Keep the old address'}
-      busy={save.isPending}
-      error={error}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={{ name: {}, email: {} }}
+      send={({ name, email }, header) =>
+        api.PUT('/api/v1/customers/{id}/contact', {
+          params: { path: { id: customer.id }, header },
+          body: { name: name.trim(), email: email.trim(), if_version: customer.version },
+        })
+      }
+      successMessage={() => 'The name and the address were saved.'}
       onClose={onClose}
     >
       {replaces && (
@@ -65,6 +59,6 @@ export function ContactForm(props: { customer: Customer; replaces?: string; onCl
           Invoices have their own name and address. Change them under Billing, with Card and address.
         </Text>
       )}
-    </FormDialog>
+    </SaveDialog>
   );
 }

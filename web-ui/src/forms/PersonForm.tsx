@@ -3,16 +3,14 @@ import { Checkbox, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { api, body, type Schemas } from '../api/client';
 import type { Person } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { type Role, useAccount } from '../auth/login';
 import { useDraft } from '../drafts';
 import { isMemberRole } from '../format/person';
 import { StoppingTokens, useStoppingTokens } from '../persons/StoppingTokens';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 import { CustomerSelect } from './CustomerSelect';
 import { RoleSelect } from './RoleSelect';
 import { useConflict } from './useConflict';
-import { useFieldErrors } from './useFieldErrors';
 
 interface Values {
   email: string;
@@ -56,43 +54,39 @@ export function PersonForm(props: {
     form,
   });
   useDraft(form);
-  const save = useSave({
-    send: ({ email, name, role, customer, resetAccess }: Values, header) => {
-      // Team admins cannot move a person to another customer.
-      const moved = isMemberRole(role) && !own && customer !== base.customer ? customer : undefined;
-      return api.PATCH('/api/v1/people/{id}', {
-        params: { path: { id: base.id }, header },
-        body: {
-          email: email.trim(),
-          name: name.trim(),
-          role,
-          customer: moved,
-          reset_access: resetAccess,
-          if_version: base.version,
-        },
-      });
-    },
-    successMessage: ({ name }) => `${name} was saved.`,
-    onDone: ({ link, mailed, ...saved }) => {
-      onClose();
-      if (link) onLink({ ...saved, link, mailed: mailed === true });
-    },
-  });
-  const error = useFieldErrors(form, save.error, { email: {}, name: {}, role: {}, customer: {} });
   const { email, role, customer, resetAccess } = form.values;
   const isMove = (isMemberRole(role) ? customer : '') !== (base.customer ?? '');
   const isUsed = base.has_password || base.identity_providers.length > 0;
   const isReaddressed = isUsed && email.trim() !== base.email;
   const stopping = useStoppingTokens(base, resetAccess || role !== base.role, resetAccess ? undefined : role);
   return (
-    <FormDialog
+    <SaveDialog
       title={`Edit ${person.name}`}
       submit="Save"
-      busy={save.isPending}
       waits={stopping.isLoading}
-      error={error}
-      note={conflictNote(save)}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      note={conflictNote}
+      form={form}
+      fields={{ email: {}, name: {}, role: {}, customer: {} }}
+      send={({ email, name, role, customer, resetAccess }, header) => {
+        // Team admins cannot move a person to another customer.
+        const moved = isMemberRole(role) && !own && customer !== base.customer ? customer : undefined;
+        return api.PATCH('/api/v1/people/{id}', {
+          params: { path: { id: base.id }, header },
+          body: {
+            email: email.trim(),
+            name: name.trim(),
+            role,
+            customer: moved,
+            reset_access: resetAccess,
+            if_version: base.version,
+          },
+        });
+      }}
+      successMessage={({ name }) => `${name} was saved.`}
+      onDone={({ link, mailed, ...saved }) => {
+        onClose();
+        if (link) onLink({ ...saved, link, mailed: mailed === true });
+      }}
       onClose={onClose}
     >
       <TextInput
@@ -124,6 +118,6 @@ export function PersonForm(props: {
         onChange={(event) => form.setFieldValue('resetAccess', event.currentTarget.checked)}
       />
       <StoppingTokens {...stopping} />
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -2,13 +2,11 @@ import { Textarea, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { api, body } from '../api/client';
 import type { Product } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { codeFor, keyPrefixFor } from '../format/code';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 import { SuggestedInput } from './SuggestedInput';
 import { useConflict } from './useConflict';
-import { useFieldErrors } from './useFieldErrors';
 
 interface Values {
   name: string;
@@ -47,48 +45,44 @@ export function ProductForm(props: { product?: Product; onClose: () => void; onD
     form,
   });
   useDraft(form);
-  const save = useSave({
-    send: ({ name, code, key_prefix, renewal_url, download_url, activation_text }: Values, header) => {
-      const terms = {
-        name: name.trim(),
-        renewal_url: renewal_url.trim() || null,
-        download_url: download_url.trim() || null,
-        activation_text: activation_text.trim() || null,
-      };
-      return base
-        ? api.PATCH('/api/v1/products/{id}', {
-            params: { path: { id: base.id }, header },
-            body: { ...terms, if_version: base.version },
-          })
-        : api.POST('/api/v1/products', {
-            params: { header },
-            body: {
-              ...terms,
-              code: (code ?? codeFor(name)).trim(),
-              key_prefix: (key_prefix ?? keyPrefixFor(name)).trim(),
-            },
-          });
-    },
-    successMessage: ({ name }) => (product ? `${name} was saved.` : `${name} was created.`),
-    onDone: (saved) => (props.onDone ? props.onDone(saved) : props.onClose()),
-  });
-  const error = useFieldErrors(form, save.error, {
-    name: {},
-    code: { message: 'Use 1 to 63 of the characters a-z, 0-9 and hyphen.' },
-    key_prefix: { message: 'Use 2 to 16 of the characters A-Z and 0-9, starting with a letter.' },
-    renewal_url: { message: 'Enter an address that starts with https://.' },
-    download_url: { message: 'Enter an address that starts with https:// and has no spaces.' },
-    activation_text: {},
-  });
   const { name } = form.values;
   return (
-    <FormDialog
+    <SaveDialog
       title={product ? `Edit ${product.name}` : 'New product'}
       submit={product ? 'Save' : 'Create product'}
-      busy={save.isPending}
-      error={error}
-      note={conflictNote(save)}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      note={conflictNote}
+      form={form}
+      fields={{
+        name: {},
+        code: { message: 'Use 1 to 63 of the characters a-z, 0-9 and hyphen.' },
+        key_prefix: { message: 'Use 2 to 16 of the characters A-Z and 0-9, starting with a letter.' },
+        renewal_url: { message: 'Enter an address that starts with https://.' },
+        download_url: { message: 'Enter an address that starts with https:// and has no spaces.' },
+        activation_text: {},
+      }}
+      send={({ name, code, key_prefix, renewal_url, download_url, activation_text }, header) => {
+        const terms = {
+          name: name.trim(),
+          renewal_url: renewal_url.trim() || null,
+          download_url: download_url.trim() || null,
+          activation_text: activation_text.trim() || null,
+        };
+        return base
+          ? api.PATCH('/api/v1/products/{id}', {
+              params: { path: { id: base.id }, header },
+              body: { ...terms, if_version: base.version },
+            })
+          : api.POST('/api/v1/products', {
+              params: { header },
+              body: {
+                ...terms,
+                code: (code ?? codeFor(name)).trim(),
+                key_prefix: (key_prefix ?? keyPrefixFor(name)).trim(),
+              },
+            });
+      }}
+      successMessage={({ name }) => (product ? `${name} was saved.` : `${name} was created.`)}
+      onDone={(saved) => (props.onDone ? props.onDone(saved) : props.onClose())}
       onClose={props.onClose}
     >
       <TextInput label="Name" placeholder="CODITECT" data-autofocus {...form.getInputProps('name')} />
@@ -130,6 +124,6 @@ export function ProductForm(props: { product?: Product; onClose: () => void; onD
         placeholder="https://example.com/renew"
         {...form.getInputProps('renewal_url')}
       />
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -3,16 +3,14 @@ import { useForm } from '@mantine/form';
 import { useQuery } from '@tanstack/react-query';
 import { api } from '../api/client';
 import { type License, queries } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useAccount } from '../auth/login';
 import { useDraft } from '../drafts';
 import { quantity } from '../format/refusal';
 import { countsComputers } from '../format/seats';
 import { addMonths, endOfDay, today } from '../format/time';
 import { Callout } from '../ui/Callout';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 import { LastDayInput } from './LastDayInput';
-import { useFieldErrors } from './useFieldErrors';
 
 const DATE = 'Choose today or a later date.';
 
@@ -27,26 +25,23 @@ export function RotateKeyForm(props: { license: License; onClose: () => void; on
     validate: { until: (date, { old }) => (old === 'overlaps' && !date ? DATE : null) },
   });
   useDraft(form);
-  const save = useSave({
-    send: ({ old, until }: typeof form.values, header) =>
-      api.POST('/api/v1/licenses/{id}/rotate-key', {
-        params: { path: { id: license.id }, header },
-        body: { stops: {}, overlaps: { old_key_until: endOfDay(until) }, leaked: { end_sessions: true } }[old],
-      }),
-    onDone: ({ license_key }) => {
-      onClose();
-      props.onDone(license_key);
-    },
-  });
-  const error = useFieldErrors(form, save.error, { old_key_until: { input: 'until', message: DATE } });
   return (
-    <FormDialog
+    <SaveDialog
       title="Create a new license key"
       submit="Create new key"
       danger={form.values.old !== 'overlaps'}
-      busy={save.isPending}
-      error={error}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={{ old_key_until: { input: 'until', message: DATE } }}
+      send={({ old, until }, header) =>
+        api.POST('/api/v1/licenses/{id}/rotate-key', {
+          params: { path: { id: license.id }, header },
+          body: { stops: {}, overlaps: { old_key_until: endOfDay(until) }, leaked: { end_sessions: true } }[old],
+        })
+      }
+      onDone={({ license_key }) => {
+        onClose();
+        props.onDone(license_key);
+      }}
       onClose={onClose}
     >
       <Radio.Group label={`The old key, which ends with ${license.key_hint}`} {...form.getInputProps('old')}>
@@ -82,6 +77,6 @@ export function RotateKeyForm(props: { license: License; onClose: () => void; on
       {license.previous_key && (
         <Callout tone="warn">{`The key before it, which ends with ${license.previous_key.key_hint}, stops working now in any case.`}</Callout>
       )}
-    </FormDialog>
+    </SaveDialog>
   );
 }

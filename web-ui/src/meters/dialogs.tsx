@@ -3,13 +3,12 @@ import { Radio, Stack, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { useState } from 'react';
 import { api } from '../api/client';
-import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { dateText, endOfDay, today } from '../format/time';
 import { LastDayInput } from '../forms/LastDayInput';
 import { ChangeDialog } from '../preview/ChangeDialog';
 import { ANY_REASON } from '../preview/changes';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 import { AmountInput } from './AmountInput';
 import type { Hold, Meter, TopUp } from './queries';
 import { EACH, grouped } from './text';
@@ -168,20 +167,16 @@ export function RemoveDialog({ license: id, topUp, onClose }: Props & { topUp: T
 }
 
 export function ReleaseDialog({ license: id, hold, onClose }: Props & { hold: Hold }) {
-  const save = useSave({
-    send: (hold: string, header) =>
-      api.POST('/api/v1/licenses/{id}/release-hold', { params: { path: { id }, header }, body: { hold } }),
-    successMessage: () => 'The hold was released.',
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Release the hold of ${hold.host ?? 'this computer'}`}
       submit="Release hold"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(hold.id)}
+      input={hold.id}
+      send={(hold, header) =>
+        api.POST('/api/v1/licenses/{id}/release-hold', { params: { path: { id }, header }, body: { hold } })
+      }
+      successMessage={() => 'The hold was released.'}
       onClose={onClose}
     >
       <Text size="sm">
@@ -189,6 +184,6 @@ export function ReleaseDialog({ license: id, hold, onClose }: Props & { hold: Ho
         ended. What the computer has spent since its last report on {dateText(hold.reported_at)} is never counted, so
         release only the hold of a computer that will not report again.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

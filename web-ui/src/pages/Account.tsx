@@ -15,11 +15,11 @@ import { useHoldings } from '../shell/usePages';
 import { CopyIcon } from '../ui/CopyIcon';
 import { ErrorMessage } from '../ui/ErrorMessage';
 import { FactList } from '../ui/FactList';
-import { FormDialog } from '../ui/FormDialog';
 import { OneTimeSecret } from '../ui/OneTimeSecret';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
 import { RoleName } from '../ui/RoleName';
+import { SaveDialog } from '../ui/SaveDialog';
 import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
 import { RelativeTime } from '../ui/Time';
@@ -92,18 +92,12 @@ export function Page() {
 function ChangePassword({ onClose }: { onClose: () => void }) {
   const [old, setOld] = useState('');
   const [next, setNext] = useState('');
-  const save = useSave<undefined, unknown>({
-    send: () => api.PUT('/api/v1/me/password', { body: { old, new: next } }),
-    successMessage: () => 'Your password was changed. Your other logins have ended.',
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Change your password"
       submit="Change password"
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={() => api.PUT('/api/v1/me/password', { body: { old, new: next } })}
+      successMessage={() => 'Your password was changed. Your other logins have ended.'}
       onClose={onClose}
     >
       <PasswordInput
@@ -120,7 +114,7 @@ function ChangePassword({ onClose }: { onClose: () => void }) {
         value={next}
         onChange={(event) => setNext(event.currentTarget.value)}
       />
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
@@ -128,27 +122,24 @@ function SetUpTotp({ onClose }: { onClose: () => void }) {
   const [password, setPassword] = useState('');
   const [code, setCode] = useState('');
   const [made, setMade] = useState<Schemas['TotpSetup'] | null>(null);
-  const save = useSave({
-    send: (_: undefined, header) =>
-      api.POST('/api/v1/me/totp', {
-        params: { header },
-        body: made ? { password, secret: made.secret, code } : { password },
-      }),
-    successMessage: (answer) =>
-      answer.enabled ? 'Two-factor authentication is on. You need a code at each sign-in.' : '',
-    onDone: (answer) => {
-      if (!answer.enabled) return setMade(answer);
-      void refreshAccount();
-      onClose();
-    },
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Turn on two-factor authentication"
       submit={made ? 'Turn on' : 'Continue'}
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) =>
+        api.POST('/api/v1/me/totp', {
+          params: { header },
+          body: made ? { password, secret: made.secret, code } : { password },
+        })
+      }
+      successMessage={(answer) =>
+        answer.enabled ? 'Two-factor authentication is on. You need a code at each sign-in.' : ''
+      }
+      onDone={(answer) => {
+        if (!answer.enabled) return setMade(answer);
+        void refreshAccount();
+        onClose();
+      }}
       onClose={onClose}
     >
       {made ? (
@@ -175,28 +166,23 @@ function SetUpTotp({ onClose }: { onClose: () => void }) {
           onChange={(event) => setPassword(event.currentTarget.value)}
         />
       )}
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
 function RemoveTotp({ onClose }: { onClose: () => void }) {
   const [password, setPassword] = useState('');
-  const save = useSave<undefined, unknown>({
-    send: (_, header) => api.DELETE('/api/v1/me/totp', { params: { header }, body: { password } }),
-    successMessage: () => 'Two-factor authentication is off.',
-    onDone: () => {
-      void refreshAccount();
-      onClose();
-    },
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Turn off two-factor authentication"
       submit="Turn off"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => api.DELETE('/api/v1/me/totp', { params: { header }, body: { password } })}
+      successMessage={() => 'Two-factor authentication is off.'}
+      onDone={() => {
+        void refreshAccount();
+        onClose();
+      }}
       onClose={onClose}
     >
       <PasswordInput
@@ -206,7 +192,7 @@ function RemoveTotp({ onClose }: { onClose: () => void }) {
         value={password}
         onChange={(event) => setPassword(event.currentTarget.value)}
       />
-    </FormDialog>
+    </SaveDialog>
   );
 }
 

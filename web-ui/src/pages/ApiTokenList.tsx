@@ -3,7 +3,6 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../api/client';
 import { queries, type Token } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
 import { tokenName } from '../format/apiToken';
 import { UTC } from '../format/timeZone';
@@ -11,10 +10,10 @@ import { ApiTokenForm } from '../forms/ApiTokenForm';
 import { ActorName } from '../ui/ActorName';
 import { ShortId } from '../ui/CopyIcon';
 import { CustomerName } from '../ui/CustomerName';
-import { FormDialog } from '../ui/FormDialog';
 import { OneTimeSecret } from '../ui/OneTimeSecret';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
+import { SaveDialog } from '../ui/SaveDialog';
 import { Status } from '../ui/Status';
 import { PagedTable } from '../ui/Table';
 import { EndDate, RelativeTime } from '../ui/Time';
@@ -106,23 +105,16 @@ function creatorOf({ creator_email, created_by, stopped }: Token) {
 }
 
 function Revoke({ token, onClose }: { token: Token; onClose: () => void }) {
-  const save = useSave({
-    send: (_: undefined, header) =>
-      api.POST('/api/v1/tokens/{id}/revoke', { params: { path: { id: token.id }, header } }),
-    successMessage: ({ name }) => `${name} was revoked.`,
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Revoke ${token.name}`}
       submit="Revoke"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => api.POST('/api/v1/tokens/{id}/revoke', { params: { path: { id: token.id }, header } })}
+      successMessage={({ name }) => `${name} was revoked.`}
       onClose={onClose}
     >
       <Text size="sm">Programs that use it lose access immediately. This cannot be undone.</Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -19,6 +19,7 @@ import { FormDialog } from '../ui/FormDialog';
 import { OneTimeSecret } from '../ui/OneTimeSecret';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
+import { SaveDialog } from '../ui/SaveDialog';
 import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
 import { RelativeTime } from '../ui/Time';
@@ -224,22 +225,16 @@ function diskOf({ disk_free_bytes: free }: NodeFacts) {
 }
 
 function GiveLead({ node, onClose }: { node: Node; onClose: () => void }) {
-  const save = useSave({
-    send: (_: undefined, header) => api.POST('/api/v1/cluster/transfer', { params: { header }, body: { to: node.id } }),
-    successMessage: () => `${node.name} is the leader.`,
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Make ${node.name} the leader`}
       submit="Make leader"
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => api.POST('/api/v1/cluster/transfer', { params: { header }, body: { to: node.id } })}
+      successMessage={() => `${node.name} is the leader.`}
       onClose={onClose}
     >
       <Text size="sm">Requests wait for a moment while the leader changes. None is lost.</Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
@@ -313,10 +308,6 @@ function JoinTokens() {
 
 function AddNode({ peer, onClose }: { peer: string; onClose: () => void }) {
   const [secret, setSecret] = useState<string | null>(null);
-  const save = useSave({
-    send: (_: undefined, header) => api.POST('/api/v1/cluster/join-tokens', { params: { header }, body: {} }),
-    onDone: ({ token }) => setSecret(token),
-  });
   if (secret) {
     return (
       <OneTimeSecret
@@ -331,18 +322,17 @@ function AddNode({ peer, onClose }: { peer: string; onClose: () => void }) {
     );
   }
   return (
-    <FormDialog
+    <SaveDialog
       title="Add a node"
       submit="Create join token"
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => api.POST('/api/v1/cluster/join-tokens', { params: { header }, body: {} })}
+      onDone={({ token }) => setSecret(token)}
       onClose={onClose}
     >
       <Text size="sm">
         A new node joins with a token that works once, within an hour. When it has caught up with the others, it becomes
         a voter. The cluster has up to three voters, and with three it survives the loss of one.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

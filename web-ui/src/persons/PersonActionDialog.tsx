@@ -4,10 +4,9 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { api, type Schemas } from '../api/client';
 import { type Customer, type Person, queries } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useAccount } from '../auth/login';
 import { Callout } from '../ui/Callout';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 import { StoppingTokens, useStoppingTokens } from './StoppingTokens';
 
 type PersonWithLink = Schemas['PersonWithLink'];
@@ -68,40 +67,35 @@ export function PersonActionDialog(props: {
   const team = useQuery({ ...queries.customer(person.customer ?? ''), enabled: isMember });
   const isContact = isMember && team.data?.email?.toLowerCase() === person.email.toLowerCase();
   const stopping = useStoppingTokens(person, losesAccess);
-  const save = useSave<undefined, unknown>({
-    send: (_, header) => {
-      const params = { path: { id: person.id }, header };
-      const change = (body: { totp?: boolean; disabled?: boolean }) =>
-        api.PATCH('/api/v1/people/{id}', { params, body: { ...body, if_version: person.version } });
-      switch (ask) {
-        case 'link':
-          return api.POST('/api/v1/people/{id}/invitation', { params });
-        case 'totp':
-          return change({ totp: false });
-        case 'logins':
-          return api.DELETE('/api/v1/people/{id}/logins', { params });
-        case 'remove':
-          return api.DELETE('/api/v1/people/{id}', { params });
-        default:
-          return change({ disabled: ask === 'disable' });
-      }
-    },
-    successMessage: ask === 'link' ? undefined : () => `${done} ${person.name}.`,
-    onDone: (output) => {
-      props.onClose();
-      if (ask === 'link') props.onLink(output as PersonWithLink);
-      if (isContact && team.data) props.onContactLeft(team.data);
-    },
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`${title} ${person.name}`}
       submit={submit}
       danger={['remove', 'disable', 'totp'].includes(ask)}
-      busy={save.isPending}
       waits={team.isLoading || stopping.isLoading}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => {
+        const params = { path: { id: person.id }, header };
+        const change = (body: { totp?: boolean; disabled?: boolean }) =>
+          api.PATCH('/api/v1/people/{id}', { params, body: { ...body, if_version: person.version } });
+        switch (ask) {
+          case 'link':
+            return api.POST('/api/v1/people/{id}/invitation', { params });
+          case 'totp':
+            return change({ totp: false });
+          case 'logins':
+            return api.DELETE('/api/v1/people/{id}/logins', { params });
+          case 'remove':
+            return api.DELETE('/api/v1/people/{id}', { params });
+          default:
+            return change({ disabled: ask === 'disable' });
+        }
+      }}
+      successMessage={ask === 'link' ? undefined : () => `${done} ${person.name}.`}
+      onDone={(output) => {
+        props.onClose();
+        if (ask === 'link') props.onLink(output as PersonWithLink);
+        if (isContact && team.data) props.onContactLeft(team.data);
+      }}
       onClose={props.onClose}
     >
       <Text size="sm">{text}</Text>
@@ -112,7 +106,7 @@ export function PersonActionDialog(props: {
           Keys and notices about payments go to {person.email}. You can choose a new address in the next step.
         </Callout>
       )}
-    </FormDialog>
+    </SaveDialog>
   );
 }
 

@@ -2,12 +2,11 @@
 import { Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { api, body, type Schemas } from '../api/client';
-import { useSave } from '../api/useSave';
 import { Callout } from '../ui/Callout';
 import { download } from '../ui/download';
 import { FactList } from '../ui/FactList';
-import { FormDialog } from '../ui/FormDialog';
 import { QueryResult } from '../ui/QueryResult';
+import { SaveDialog } from '../ui/SaveDialog';
 
 interface Props {
   whose: Schemas['ErasureRequest'];
@@ -28,27 +27,22 @@ async function readAll(whose: Props['whose']) {
 }
 
 export function ExportData({ whose, name, onClose }: Props) {
-  const save = useSave({
-    send: (_: undefined) => readAll(whose),
-    onDone: ({ next_cursor, ...data }) => {
-      const file = new Blob([JSON.stringify(data, null, 2)], { type: 'application/json' });
-      download(`${whose.customer ?? whose.person}.json`, file);
-      onClose();
-    },
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Export the data of ${name}`}
       submit="Download"
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={() => readAll(whose)}
+      onDone={({ next_cursor, ...data }) => {
+        const file = new Blob([JSON.stringify(data, null, 2)], { type: 'application/json' });
+        download(`${whose.customer ?? whose.person}.json`, file);
+        onClose();
+      }}
       onClose={onClose}
     >
       <Text size="sm">
         The file has everything that is stored about them, except passwords and keys. The activity records this export.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
@@ -59,20 +53,14 @@ export function EraseData({ whose, name, onClose }: Props) {
     staleTime: 'static',
     gcTime: 0,
   });
-  const erase = useSave({
-    send: (_: undefined, header) => api.POST('/api/v1/personal-data/erase', { params: { header }, body: whose }),
-    successMessage: () => 'The data is erased.',
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Erase the data of ${name}?`}
       submit="Erase"
       danger
-      busy={erase.isPending}
       waits={preview.data?.obstacles.length !== 0}
-      error={erase.error}
-      onSubmit={() => erase.mutate(undefined)}
+      send={(_, header) => api.POST('/api/v1/personal-data/erase', { params: { header }, body: whose })}
+      successMessage={() => 'The data is erased.'}
       onClose={onClose}
     >
       <Text size="sm">
@@ -97,6 +85,6 @@ export function EraseData({ whose, name, onClose }: Props) {
           </>
         )}
       </QueryResult>
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -7,16 +7,14 @@ import { useState } from 'react';
 import { api } from '../api/client';
 import type { License } from '../api/queries';
 import { sharing } from '../api/sharing';
-import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { quantity } from '../format/refusal';
 import { dateInputValue, dateTimeText, endOfDay } from '../format/time';
 import { readerZone } from '../format/timeZone';
 import { countsProblem, parseCounts } from '../format/units';
 import { LastDayInput } from '../forms/LastDayInput';
-import { useFieldErrors } from '../forms/useFieldErrors';
 import { download } from '../ui/download';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 
 type Values = { [name in 'request' | 'until' | 'email' | 'use' | 'system_user' | 'project']: string };
 
@@ -53,35 +51,28 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
   const lastDay = dateInputValue(latest, zone);
   const day = form.values.until || lastDay;
   useDraft(form);
-  const save = useSave({
-    send: (values: Values, header) =>
-      api.POST('/api/v1/licenses/{id}/borrow', {
-        params: { path: { id: license.id }, header },
-        body: {
-          ...toFacts(values),
-          request: values.request,
-          until: day === lastDay ? latest : endOfDay(day, zone),
-          email: values.email || undefined,
-        },
-      }),
-    successMessage: ({ until }) => `The seat is borrowed until ${dateTimeText(until)}.`,
-    onDone: ({ file, host, session }) => {
-      download(`${host ?? session}.loan`, new Blob([file], { type: 'application/octet-stream' }));
-      onClose();
-    },
-  });
-  const error = useFieldErrors(
-    form,
-    save.error,
-    Object.fromEntries(Object.keys(form.values).map((name) => [name, {}])),
-  );
   return (
-    <FormDialog
+    <SaveDialog
       title="Borrow a seat"
       submit="Borrow and download"
-      busy={save.isPending}
-      error={error}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={Object.fromEntries(Object.keys(form.values).map((name) => [name, {}]))}
+      send={(values, header) =>
+        api.POST('/api/v1/licenses/{id}/borrow', {
+          params: { path: { id: license.id }, header },
+          body: {
+            ...toFacts(values),
+            request: values.request,
+            until: day === lastDay ? latest : endOfDay(day, zone),
+            email: values.email || undefined,
+          },
+        })
+      }
+      successMessage={({ until }) => `The seat is borrowed until ${dateTimeText(until)}.`}
+      onDone={({ file, host, session }) => {
+        download(`${host ?? session}.loan`, new Blob([file], { type: 'application/octet-stream' }));
+        onClose();
+      }}
       onClose={onClose}
     >
       <Textarea
@@ -130,6 +121,6 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
         Copy the downloaded file to the computer and import it there. Nobody else can use the seat until the loan ends
         or the computer returns it. To download the file again, enter the same request.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -5,16 +5,15 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { useId, useState } from 'react';
 import { api, body } from '../api/client';
 import { type Assignment, type License, queries } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { useAccount, usePermissions } from '../auth/login';
 import { quantity } from '../format/refusal';
 import { seatNumber } from '../format/seats';
 import { ShortId } from '../ui/CopyIcon';
 import { ExportButton } from '../ui/ExportButton';
-import { FormDialog } from '../ui/FormDialog';
 import { licenseExport } from '../ui/licenseColumns';
 import { Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
+import { SaveDialog } from '../ui/SaveDialog';
 import { SearchBox } from '../ui/SearchBox';
 import { Status } from '../ui/Status';
 import { type Column, PagedTable } from '../ui/Table';
@@ -135,20 +134,15 @@ function UnassignDialog(props: { license: License; assignment: Assignment; onClo
   const { license, assignment } = props;
   const { email, person, sessions } = assignment;
   const name = person?.name ?? email;
-  const save = useSave({
-    send: (_: undefined, header) =>
-      api.POST('/api/v1/licenses/{id}/unassign', { params: { path: { id: license.id }, header }, body: { email } }),
-    successMessage: () => `${email} no longer has a seat.`,
-    onDone: props.onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Remove the seat of ${email}`}
       submit="Remove seat"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) =>
+        api.POST('/api/v1/licenses/{id}/unassign', { params: { path: { id: license.id }, header }, body: { email } })
+      }
+      successMessage={() => `${email} no longer has a seat.`}
       onClose={props.onClose}
     >
       <Text size="sm">
@@ -159,6 +153,6 @@ function UnassignDialog(props: { license: License; assignment: Assignment; onClo
           ? `${name} cannot use this license until you assign a seat again.`
           : 'The plan does not use named seats, so they can still take any free seat.'}
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

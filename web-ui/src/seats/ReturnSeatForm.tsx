@@ -2,10 +2,8 @@
 import { TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { api, type Schemas } from '../api/client';
-import { useSave } from '../api/useSave';
 import { dateTimeText } from '../format/time';
-import { useFieldErrors } from '../forms/useFieldErrors';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 
 /** The loan of the codes, if none of them ended one. */
 const usedBefore = ({ sessions, already_ended = [] }: Schemas['Returned']) =>
@@ -13,24 +11,20 @@ const usedBefore = ({ sessions, already_ended = [] }: Schemas['Returned']) =>
 
 export function ReturnSeatForm({ onClose }: { onClose: () => void }) {
   const form = useForm({ initialValues: { return_code: '' } });
-  const save = useSave({
-    send: (body: typeof form.values) => api.POST('/api/v1/licenses/return', { body }),
-    successMessage: (returned) => (usedBefore(returned) ? '' : 'The seat was returned.'),
-    onDone: (returned) => {
-      const loan = usedBefore(returned);
-      if (!loan) return onClose();
-      const how = loan.returned ? 'was already returned' : 'had already ended';
-      form.setFieldError('return_code', `This loan ${how} on ${dateTimeText(loan.ended_at)}. No seat was freed.`);
-    },
-  });
-  const error = useFieldErrors(form, save.error, { return_code: {} });
   return (
-    <FormDialog
+    <SaveDialog
       title="Return a seat"
       submit="Return seat"
-      busy={save.isPending}
-      error={error}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={{ return_code: {} }}
+      send={(body) => api.POST('/api/v1/licenses/return', { body })}
+      successMessage={(returned) => (usedBefore(returned) ? '' : 'The seat was returned.')}
+      onDone={(returned) => {
+        const loan = usedBefore(returned);
+        if (!loan) return onClose();
+        const how = loan.returned ? 'was already returned' : 'had already ended';
+        form.setFieldError('return_code', `This loan ${how} on ${dateTimeText(loan.ended_at)}. No seat was freed.`);
+      }}
       onClose={onClose}
     >
       <TextInput
@@ -46,6 +40,6 @@ export function ReturnSeatForm({ onClose }: { onClose: () => void }) {
         data-autofocus
         {...form.getInputProps('return_code')}
       />
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -3,13 +3,12 @@
 import { Button, Group, Text } from '@mantine/core';
 import { api } from '../api/client';
 import type { License } from '../api/queries';
-import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
 import { quantity } from '../format/refusal';
 import { seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import { ChangeDialog } from '../preview/ChangeDialog';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 import { useDialog } from '../ui/useDialog';
 
 export function TemporaryTerms({ license }: { license: License }) {
@@ -55,23 +54,16 @@ export function TemporaryTerms({ license }: { license: License }) {
 }
 
 function StopOldKey({ id, onClose }: { id: string; onClose: () => void }) {
-  const save = useSave({
-    send: (_: undefined, header) =>
-      api.POST('/api/v1/licenses/{id}/end-previous-key', { params: { path: { id }, header } }),
-    successMessage: () => 'The old key no longer works.',
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Stop the old key"
       submit="Stop the old key"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => api.POST('/api/v1/licenses/{id}/end-previous-key', { params: { path: { id }, header } })}
+      successMessage={() => 'The old key no longer works.'}
       onClose={onClose}
     >
       <Text size="sm">This cannot be undone. Live sessions continue, but every new start needs the new key.</Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

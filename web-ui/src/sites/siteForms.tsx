@@ -5,17 +5,16 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, body, type Schemas } from '../api/client';
-import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { quantity } from '../format/refusal';
 import { isUnlimited, seatNumber } from '../format/seats';
 import { endOfDay, startOfDay } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { PeriodInputs, periodError } from '../forms/PeriodInputs';
-import { useFieldErrors } from '../forms/useFieldErrors';
 import { useNameSearch } from '../sharing/useUnitSearch';
 import { FormDialog } from '../ui/FormDialog';
 import { QueryResult } from '../ui/QueryResult';
+import { SaveDialog } from '../ui/SaveDialog';
 import { FileChoice, saveFile } from './files';
 import { Inspection, useInspection } from './inspection';
 import { UsageTotals } from './UsageTotals';
@@ -23,43 +22,33 @@ import { UsageTotals } from './UsageTotals';
 export function InstallForm({ onClose }: { onClose: () => void }) {
   const [text, setText] = useState('');
   const inspection = useInspection(text);
-  const save = useSave({
-    send: (file: string, header) => api.PUT('/api/v1/grant', { params: { header }, body: { file } }),
-    successMessage: ({ grant }) => `Grant ${grant?.serial} was installed.`,
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Install a grant"
       submit="Install"
-      busy={save.isPending}
       waits={!inspection.data?.grant || Boolean(inspection.data.problem)}
-      error={save.error}
-      onSubmit={() => save.mutate(text)}
+      input={text}
+      send={(file, header) => api.PUT('/api/v1/grant', { params: { header }, body: { file } })}
+      successMessage={({ grant }) => `Grant ${grant?.serial} was installed.`}
       onClose={onClose}
     >
       <FileChoice label="Choose the grant file" onRead={setText} />
       <Inspection query={inspection} expected="grant" />
       <Text size="sm">This cannot be undone: only a newer grant can replace this one.</Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
 export function RootForm({ onClose }: { onClose: () => void }) {
   const [text, setText] = useState('');
-  const save = useSave({
-    send: (file: string, header) => api.POST('/api/v1/root-keys', { params: { header }, body: { file } }),
-    successMessage: ({ keys }) => `The site trusts ${quantity(keys.length, 'root key')}.`,
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Add a root key"
       submit="Add"
-      busy={save.isPending}
       waits={!text}
-      error={save.error}
-      onSubmit={() => save.mutate(text)}
+      input={text}
+      send={(file, header) => api.POST('/api/v1/root-keys', { params: { header }, body: { file } })}
+      successMessage={({ keys }) => `The site trusts ${quantity(keys.length, 'root key')}.`}
       onClose={onClose}
     >
       <FileChoice label="Choose the root file" onRead={setText} />
@@ -67,7 +56,7 @@ export function RootForm({ onClose }: { onClose: () => void }) {
         If your vendor has a new root key, add its <code>vendor-root.json</code> before you install the next grant. That
         grant serves only applications that have the new key, so update them first.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
@@ -95,35 +84,33 @@ export function PoolForm(props: {
   });
   useDraft(form);
   const { shown, search } = useNameSearch(Object.keys(spare));
-  const save = useSave({
-    send: ({ name, seats, units }: typeof form.values, header) =>
-      api.POST('/api/v1/grant/pools', {
-        params: { header },
-        body: {
-          name,
-          plan: license.plan,
-          seats: Number(seats),
-          units:
-            license.units && Object.fromEntries(Object.keys(spare).map((unit, place) => [unit, Number(units[place])])),
-        },
-      }),
-    onDone: ({ license_key }) => {
-      onClose();
-      onKey(license_key);
-    },
-  });
-  const error = useFieldErrors(form, save.error, {
-    name: {},
-    seats: {},
-    ...Object.fromEntries(Object.keys(spare).map((unit, place) => [`units.${unit}`, { input: `units.${place}` }])),
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`New pool of ${license.name}`}
       submit="Create pool"
-      busy={save.isPending}
-      error={error}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={{
+        name: {},
+        seats: {},
+        ...Object.fromEntries(Object.keys(spare).map((unit, place) => [`units.${unit}`, { input: `units.${place}` }])),
+      }}
+      send={({ name, seats, units }, header) =>
+        api.POST('/api/v1/grant/pools', {
+          params: { header },
+          body: {
+            name,
+            plan: license.plan,
+            seats: Number(seats),
+            units:
+              license.units &&
+              Object.fromEntries(Object.keys(spare).map((unit, place) => [unit, Number(units[place])])),
+          },
+        })
+      }
+      onDone={({ license_key }) => {
+        onClose();
+        onKey(license_key);
+      }}
       onClose={onClose}
     >
       <TextInput label="Name" placeholder="Engineering" data-autofocus {...form.getInputProps('name')} />
@@ -148,7 +135,7 @@ export function PoolForm(props: {
             />
           ),
       )}
-    </FormDialog>
+    </SaveDialog>
   );
 }
 

@@ -14,6 +14,7 @@ import { UTC } from '../format/timeZone';
 import { LastDayInput } from '../forms/LastDayInput';
 import { Callout } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 import { FileChoice, saveGrant } from './files';
 import { Changes, Inspection, useInspection } from './inspection';
 import { UsageTotals } from './UsageTotals';
@@ -153,54 +154,43 @@ export function ImportForm({ onClose }: { onClose: () => void }) {
 }
 
 export function RemoveForm({ site: { id, grant }, onClose }: { site: Site; onClose: () => void }) {
-  const save = useSave({
-    send: (_: undefined, header) => api.DELETE('/api/v1/sites/{id}', { params: { path: { id }, header } }),
-    successMessage: () => 'The site was removed.',
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Remove the site of ${grant.customer}`}
       submit="Remove"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => api.DELETE('/api/v1/sites/{id}', { params: { path: { id }, header } })}
+      successMessage={() => 'The site was removed.'}
       onClose={onClose}
     >
       <Text size="sm">
         Its licenses can then be used here or at another site: {grant.licenses.map(({ name }) => name).join(', ')}. Its
         grant stays valid until {dateText(grant.expires_at, UTC)}.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
 export function FreeForm(props: { site: Site; license: Schemas['LeavingLicense']; onClose: () => void }) {
   const { site, license, onClose } = props;
-  const save = useSave({
-    send: (_: undefined, header) =>
-      api.POST('/api/v1/sites/{id}/free-license', {
-        params: { path: { id: site.id }, header },
-        body: { license: license.id },
-      }),
-    successMessage: () => 'The license is free.',
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Free a license of ${site.grant.customer}`}
       submit="Free"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) =>
+        api.POST('/api/v1/sites/{id}/free-license', {
+          params: { path: { id: site.id }, header },
+          body: { license: license.id },
+        })
+      }
+      successMessage={() => 'The license is free.'}
       onClose={onClose}
     >
       <Text size="sm">
         {license.id} can then be used twice: here at once, and at the site until {dateText(license.until, UTC)}, unless
         the site installs its last grant.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

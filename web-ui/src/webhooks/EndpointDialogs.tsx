@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { useSave } from '../api/useSave';
 import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 
 interface Props {
   webhook: Schemas['Webhook'];
@@ -36,23 +37,20 @@ export function Rotate({
   onDone,
 }: Props & { onDone: (webhook: Schemas['Webhook']) => void }) {
   const [hours, setHours] = useState(24);
-  const save = useSave({
-    send: (body: Schemas['SecretRotation'], header) =>
-      api.POST('/api/v1/webhooks/{id}/rotate-secret', { params: { path: { id }, header }, body }),
-    onDone,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Rotate the secret"
       submit="Rotate"
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate({ overlap_seconds: hours * 3600 })}
+      input={{ overlap_seconds: hours * 3600 }}
+      send={(body, header) =>
+        api.POST('/api/v1/webhooks/{id}/rotate-secret', { params: { path: { id }, header }, body })
+      }
+      onDone={onDone}
       onClose={onClose}
     >
       <Text size="sm">During the overlap, the receiver can verify requests with the old or the new secret.</Text>
       <HoursSelect label="Overlap" more={{ 0: 'None' }} value={hours} onChange={setHours} />
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
@@ -87,21 +85,15 @@ export function Replay({ webhook: { id }, onClose }: Props) {
 }
 
 export function Remove({ webhook: { id, url }, onClose }: Props) {
-  const save = useSave({
-    send: (_: undefined, header) => api.DELETE('/api/v1/webhooks/{id}', { params: { path: { id }, header } }),
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Remove the endpoint"
       submit="Remove"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => api.DELETE('/api/v1/webhooks/{id}', { params: { path: { id }, header } })}
       onClose={onClose}
     >
       <Text size="sm">{url} receives no more events. This cannot be undone.</Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

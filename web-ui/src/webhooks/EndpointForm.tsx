@@ -1,10 +1,8 @@
 import { Checkbox, SimpleGrid, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { api, type Schemas } from '../api/client';
-import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
-import { useFieldErrors } from '../forms/useFieldErrors';
-import { FormDialog } from '../ui/FormDialog';
+import { SaveDialog } from '../ui/SaveDialog';
 
 const EVENTS: Schemas['WebhookEventType'][] = [
   'license.created',
@@ -44,24 +42,21 @@ export function EndpointForm(props: {
     initialValues: { url: webhook?.url ?? '', events: webhook?.events ?? [], enabled: !webhook?.disabled },
   });
   useDraft(form);
-  const save = useSave({
-    send: ({ enabled, ...body }: typeof form.values, header) =>
-      webhook
-        ? api.PATCH('/api/v1/webhooks/{id}', {
-            params: { path: { id: webhook.id }, header },
-            body: { ...body, enabled },
-          })
-        : api.POST('/api/v1/webhooks', { params: { header }, body }),
-    onDone: props.onDone,
-  });
-  const error = useFieldErrors(form, save.error, { url: {} });
   return (
-    <FormDialog
+    <SaveDialog
       title={webhook ? 'Edit endpoint' : 'New endpoint'}
       submit="Save"
-      busy={save.isPending}
-      error={error}
-      onSubmit={() => save.mutate(form.values)}
+      form={form}
+      fields={{ url: {} }}
+      send={({ enabled, ...body }, header) =>
+        webhook
+          ? api.PATCH('/api/v1/webhooks/{id}', {
+              params: { path: { id: webhook.id }, header },
+              body: { ...body, enabled },
+            })
+          : api.POST('/api/v1/webhooks', { params: { header }, body })
+      }
+      onDone={props.onDone}
       onClose={props.onClose}
     >
       <TextInput
@@ -79,6 +74,6 @@ export function EndpointForm(props: {
           ))}
         </SimpleGrid>
       </Checkbox.Group>
-    </FormDialog>
+    </SaveDialog>
   );
 }

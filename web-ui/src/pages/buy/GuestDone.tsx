@@ -6,11 +6,9 @@ import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { FirstSteps, KeyBox } from '../../activation/GetStarted';
 import { api, body, Problem } from '../../api/client';
-import { useSave } from '../../api/useSave';
-import { useFieldErrors } from '../../forms/useFieldErrors';
-import { FormDialog } from '../../ui/FormDialog';
 import { Panel } from '../../ui/PageLayout';
 import { EmptyState } from '../../ui/QueryResult';
+import { SaveDialog } from '../../ui/SaveDialog';
 import { ShopLayout } from './ShopLayout';
 import { UNTIL_COMPLETE, Unfinished } from './Unfinished';
 
@@ -71,23 +69,20 @@ export function GuestDone({ id }: { id: string }) {
 function AddressForm({ id, email, onClose }: { id: string; email: string; onClose: () => void }) {
   const client = useQueryClient();
   const form = useForm({ initialValues: { email } });
-  const save = useSave({
-    send: (body: typeof form.values) =>
-      api.PUT('/api/v1/shop/purchases/{id}/email', { params: { path: { id } }, body }),
-    successMessage: ({ email, mailed }) =>
-      mailed ? `The key is being mailed to ${email}.` : `Your address is now ${email}.`,
-    onDone: (purchase) => {
-      client.setQueryData(['guest-purchase', id], purchase);
-      onClose();
-    },
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Correct your address"
       submit="Mail the key there"
-      busy={save.isPending}
-      error={useFieldErrors(form, save.error, { email: {} })}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={{ email: {} }}
+      send={(body) => api.PUT('/api/v1/shop/purchases/{id}/email', { params: { path: { id } }, body })}
+      successMessage={({ email, mailed }) =>
+        mailed ? `The key is being mailed to ${email}.` : `Your address is now ${email}.`
+      }
+      onDone={(purchase) => {
+        client.setQueryData(['guest-purchase', id], purchase);
+        onClose();
+      }}
       onClose={onClose}
     >
       <TextInput
@@ -97,6 +92,6 @@ function AddressForm({ id, email, onClose }: { id: string; email: string; onClos
         data-autofocus
         {...form.getInputProps('email')}
       />
-    </FormDialog>
+    </SaveDialog>
   );
 }

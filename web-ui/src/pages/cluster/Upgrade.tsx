@@ -2,11 +2,10 @@ import { Button, Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { api } from '../../api/client';
 import { queries } from '../../api/queries';
-import { useSave } from '../../api/useSave';
 import { dateTimeText } from '../../format/time';
 import { Callout } from '../../ui/Callout';
-import { FormDialog } from '../../ui/FormDialog';
 import { Panel } from '../../ui/PageLayout';
+import { SaveDialog } from '../../ui/SaveDialog';
 import { useDialog } from '../../ui/useDialog';
 
 /** Shown while an upgrade is not finished. */
@@ -43,22 +42,16 @@ export function Upgrade({ mayChange }: { mayChange: boolean }) {
 }
 
 function Finish({ onClose }: { onClose: () => void }) {
-  const save = useSave({
-    send: (_: undefined, header) => api.POST('/api/v1/cluster/upgrade/finish', { params: { header } }),
-    successMessage: () => 'The upgrade is finished.',
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Finish the upgrade"
       submit="Finish upgrade"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => api.POST('/api/v1/cluster/upgrade/finish', { params: { header } })}
+      successMessage={() => 'The upgrade is finished.'}
       onClose={onClose}
     >
       <Text size="sm">This cannot be undone. The previous release then refuses the data of the nodes.</Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

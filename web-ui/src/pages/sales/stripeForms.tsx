@@ -10,6 +10,7 @@ import { useDraft } from '../../drafts';
 import { useFieldErrors } from '../../forms/useFieldErrors';
 import { CopyIcon } from '../../ui/CopyIcon';
 import { FormDialog } from '../../ui/FormDialog';
+import { SaveDialog } from '../../ui/SaveDialog';
 
 export const ON_REFUND = {
   end: 'End the license',
@@ -189,24 +190,18 @@ export function RulesForm({ settings, onClose }: Props) {
 }
 
 export function DisconnectForm({ onClose }: Pick<Props, 'onClose'>) {
-  const save = useSave({
-    send: (_: undefined, header) => api.DELETE('/api/v1/billing/settings', { params: { header } }),
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title="Disconnect Stripe?"
       submit="Disconnect"
       danger
-      busy={save.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) => api.DELETE('/api/v1/billing/settings', { params: { header } })}
       onClose={onClose}
     >
       <Text size="sm">
         usher deletes the key and the signing secrets. Stripe continues to charge your customers, but their licenses are
         no longer extended.
       </Text>
-    </FormDialog>
+    </SaveDialog>
   );
 }

@@ -4,13 +4,12 @@ import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { api } from '../../api/client';
 import { type Person, type Provider, queries } from '../../api/queries';
-import { useSave } from '../../api/useSave';
 import { usePermissions } from '../../auth/login';
 import { affectedByRemoval, KINDS } from '../../format/identityProvider';
 import { IdentityProviderForm } from '../../forms/IdentityProviderForm';
-import { FormDialog } from '../../ui/FormDialog';
 import { Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
+import { SaveDialog } from '../../ui/SaveDialog';
 import { Status } from '../../ui/Status';
 import { type Column, Table } from '../../ui/Table';
 import { useDialog } from '../../ui/useDialog';
@@ -107,21 +106,16 @@ function Actions({ provider, onAsk }: { provider: Provider; onAsk: (ask: 'change
 
 function Remove({ provider, onClose }: { provider: Provider; onClose: () => void }) {
   const persons = useQuery(queries.allPersons);
-  const save = useSave({
-    send: (_: undefined, header) =>
-      api.DELETE('/api/v1/identity-providers/{id}', { params: { path: { id: provider.id }, header } }),
-    successMessage: () => `${provider.name} was removed.`,
-    onDone: onClose,
-  });
   return (
-    <FormDialog
+    <SaveDialog
       title={`Remove ${provider.name}`}
       submit="Remove provider"
       danger
-      busy={save.isPending}
       waits={persons.isPending}
-      error={save.error}
-      onSubmit={() => save.mutate(undefined)}
+      send={(_, header) =>
+        api.DELETE('/api/v1/identity-providers/{id}', { params: { path: { id: provider.id }, header } })
+      }
+      successMessage={() => `${provider.name} was removed.`}
       onClose={onClose}
     >
       <QueryResult query={persons}>
@@ -130,7 +124,7 @@ function Remove({ provider, onClose }: { provider: Provider; onClose: () => void
       {provider.accept_on_acquire && (
         <Text size="sm">Its tokens can no longer be used to take seats. Seats in use stay in use.</Text>
       )}
-    </FormDialog>
+    </SaveDialog>
   );
 }
 
