@@ -87,8 +87,8 @@ def test_operators_assign_named_seats_and_members_see_them(server, tab, open_tab
     tab.button("Edit Team").click()
     tab.pick("One seat for", "each user with an assigned seat")
     tab.press("Review changes")
-    tab.dialog.get_by_text("Current users keep their seats").wait_for()
-    tab.dialog.get_by_text("0 licenses have no assigned seats yet").wait_for()
+    tab.dialog.get_by_text("Live sessions keep their seats").wait_for()
+    expect(tab.dialog).not_to_contain_text("admit nobody new")
     tab.confirm("Save these changes")
 
     tab.page.goto(f"{server.url}/licenses/{own['id']}")

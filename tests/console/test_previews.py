@@ -1,7 +1,7 @@
 """Dialogs show the server's preview, and save exactly that."""
 
 import re
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 
 from playwright.sync_api import expect
 
@@ -26,7 +26,7 @@ def test_a_change_is_previewed_and_applied_once_to_the_previewed_version(server,
     tab.press("Plan and seats")
     tab.pick("Plan", "Basic")
     shows(tab, "Seats 10 2", "Entitlement gpu yes none", "pages: allowance 500 100", "pages: left 200 0")
-    tab.sees("Who loses access")
+    tab.sees(re.compile(r"no pages left until \d+ \w+ \d{4}"))
     tab.inspect("preview-plan")
 
     # A colleague's change stops the saving, and is kept afterwards.
@@ -77,7 +77,7 @@ def test_bulk_extend_shortens_no_license_and_undo_restores_a_term(server, tab):
             {"expires_at": "2089-02-01"},
             {"expires_at": "2095-12-31"},
             {"expires_at": "2089-03-01"},
-            {"term_seconds": int(timedelta(days=365).total_seconds())},
+            {"term_seconds": 365 * 86_400, "term_from": "first_use"},
         )
     )
 

@@ -57,7 +57,7 @@ def downgrade(shop: Shop, tab: Tab, key: str) -> None:
     tab.open_billing()
     tab.press("Change seats or plan")
     tab.fill("Seats", "1")
-    tab.sees("2 seats are in use: ada-laptop, charles-desk", "Credit for your next invoices")
+    tab.sees("ada-laptop, charles-desk", "Credit for your next invoices")
     tab.inspect("change-seats")
     illustrate(tab, "console/change-seats")
     tab.confirm("Confirm change")
@@ -70,7 +70,7 @@ def upgrade_with_a_declined_card(shop: Shop, tab: Tab) -> None:
     tab.dialog.get_by_label("Plan").select_option(shop.enterprise_price)
     tab.sees("Enter 10 to 1,000 seats")
     tab.fill("Seats", "10")
-    tab.sees("removed or reduced: pro_tools")
+    tab.sees("or a part of them: pro_tools")
     tab.dialog.get_by_role("button", name="Confirm and pay").click()
     tab.dialog.get_by_role("link", name="Pay at Stripe").click()
     assert shop.license()["plan"]["code"] == "pro"

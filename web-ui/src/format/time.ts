@@ -36,6 +36,10 @@ export const dateTimeText = (time: string) => full.format(new Date(time));
 /** Rewrites the ISO timestamps in a server message in the console's usual format. */
 export const withReadableTimes = (text: string) => text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, dateTimeText);
 
+/** Rewrites the dates in a server's sentence, such as 2027-01-31, in the console's usual format. */
+export const withReadableDays = (text: string) =>
+  text.replace(/(?<= )\d{4}-\d\d-\d\d\b/g, (day) => (Date.parse(day) ? dateText(day, 'UTC') : day));
+
 /** Formats a time in the given zone, with the zone's name. */
 export const zonedTimeText = (time: string, zone = vendorZone()) => `${fullIn(zone).format(new Date(time))} ${zone}`;
 

@@ -1,4 +1,5 @@
 // Compares a plan before and after a change, and shows the server's preview of who is affected.
+
 import { Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { billing } from '../api/billing';
@@ -8,6 +9,7 @@ import { termText } from '../format/plan';
 import { PLAN_SETTINGS } from '../format/planSettings';
 import { quantity } from '../format/refusal';
 import { seatCount, seatNoun } from '../format/seats';
+import { withReadableDays } from '../format/time';
 import { AS_SHOWN } from '../preview/changes';
 import { SentenceList } from '../ui/Callout';
 import { DiffTable } from '../ui/DiffTable';
@@ -41,7 +43,9 @@ export function PlanDifference(props: { plan: Plan; change: Change; preview: Ret
   }));
   if (rows.length === 0) return <Text size="sm">No changes.</Text>;
   const { licenses, sessions = 0, effects = [], losing = 0, examples = [] } = props.preview.data ?? {};
-  const totals = licenses ? [`${quantity(licenses, 'license')} with ${quantity(sessions, 'live session')}.`] : [];
+  const total = licenses
+    ? `${quantity(licenses, 'license')} with ${quantity(sessions, 'live session')}.`
+    : 'The plan has no licenses yet.';
   const price =
     offer?.kind === 'one_time' && typeof change.seats === 'number'
       ? [`The plan's price then buys ${seatCount(change.seats, seatNoun(plan))}.`]
@@ -50,11 +54,11 @@ export function PlanDifference(props: { plan: Plan; change: Change; preview: Ret
     <Stack gap="sm">
       <DiffTable rows={rows} />
       {props.preview.isLoading && <Loading />}
-      <SentenceList title="Who is affected" sentences={[...totals, ...effects, ...price]} />
+      {props.preview.data && <SentenceList title="Who is affected" sentences={[total, ...effects, ...price]} />}
       <SentenceList
         tone="warn"
         title={`Who loses access: ${losing > examples.length ? `${examples.length} of ` : ''}${quantity(losing, 'license')}`}
-        sentences={examples.map(({ sentences }) => sentences.join(' '))}
+        sentences={examples.map(({ sentences }) => withReadableDays(sentences.join(' ')))}
       />
     </Stack>
   );

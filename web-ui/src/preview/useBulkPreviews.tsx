@@ -1,8 +1,10 @@
 // Previews the same change for many licenses.
+
 import { useQueries } from '@tanstack/react-query';
 import type { Problem, Schemas } from '../api/client';
 import type { License } from '../api/queries';
 import { countsComputers } from '../format/seats';
+import { withReadableDays } from '../format/time';
 import type { BulkRow } from '../forms/BulkLicenseDialog';
 import { sentence } from '../forms/useFieldErrors';
 import { type Answers, type Bodies, type Kind, previewQuery, sendPreviewed } from './changes';
@@ -32,14 +34,15 @@ export function useBulkPreviews<K extends Kind>(licenses: License[], kind: K, ch
   return { rows, waits, count: queries.filter(({ error }) => !error).length };
 }
 
-const refusalText = ({ fields, message }: Problem) => sentence(fields[0]?.problem ?? message);
+const refusalText = ({ fields, message }: Problem) => withReadableDays(sentence(fields[0]?.problem ?? message));
 
 function Forecast({ license, preview }: { license: License; preview: Schemas['LicensePreview'] }) {
   const changes = differences(preview, { hasComputers: countsComputers(license) }).filter(differs);
+  const sentences = [...preview.losses.sentences, ...preview.continues, ...preview.notes];
   return (
     <>
       {changes.map(({ name, before, after }) => `${name}: ${before} → ${after}`).join(' · ') || 'No value changes.'}
-      <div className="dim">{[...preview.losses.sentences, ...preview.continues, ...preview.notes].join(' ')}</div>
+      <div className="dim">{withReadableDays(sentences.join(' '))}</div>
     </>
   );
 }
