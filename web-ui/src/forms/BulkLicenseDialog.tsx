@@ -90,4 +90,4 @@ export function BulkLicenseDialog<Answer>(
 const failureText = (error: Error) =>
   error instanceof Problem && error.isTemporary
     ? `The result is unknown. ${error.message} Trying again is safe: the change is applied only once.`
-    : `Not changed. ${error.message}`;
+    : `Nothing was saved. ${error.message}`;
