@@ -121,9 +121,23 @@ function Cost({ preview, hasComputers }: { preview: Preview; hasComputers: boole
         {!waits && 'The change applies at once. '}Renewals cost {money(preview.recurring_amount, currency)}{' '}
         {perPeriod(preview.price)}, before taxes and discounts.
       </Text>
-      <ChangePreview preview={preview.license} hasComputers={hasComputers} isForBuyer />
+      <ChangePreview preview={forBuyer(preview)} hasComputers={hasComputers} isForBuyer />
     </>
   );
+}
+
+/**
+ * Leaves out what buyers do not know, such as heartbeats. The server previews a change that waits as if it applied now,
+ * but the meters have another period by then.
+ */
+function forBuyer({ license, waits }: Preview): Preview['license'] {
+  if (!waits) return { ...license, continues: license.continues.filter((text) => !text.includes('heartbeat')) };
+  const sentences = license.losses.sentences.filter((text) => !/ left\b/.test(text));
+  const [before, after] = [
+    { ...license.before, meters: [] },
+    { ...license.after, meters: [] },
+  ];
+  return { ...license, before, after, losses: { ...license.losses, sentences }, continues: [] };
 }
 
 function NotPaid({ url }: { url?: string | null }) {
