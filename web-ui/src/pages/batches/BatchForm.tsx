@@ -2,12 +2,10 @@ import { NativeSelect, NumberInput, SimpleGrid, TextInput } from '@mantine/core'
 import { useForm } from '@mantine/form';
 import type { Batch } from '../../api/batches';
 import { api, type Schemas } from '../../api/client';
-import { useSave } from '../../api/useSave';
 import { useDraft } from '../../drafts';
 import { CustomerSelect } from '../../forms/CustomerSelect';
 import { PlanSelect } from '../../forms/PlanSelect';
-import { useFieldErrors } from '../../forms/useFieldErrors';
-import { FormDialog } from '../../ui/FormDialog';
+import { SaveDialog } from '../../ui/SaveDialog';
 
 const REDEEMABLE = [
   { value: '', label: 'if it is for 1 seat or up to 5 computers' },
@@ -34,24 +32,6 @@ export function BatchForm({ onClose, onDone }: { onClose: () => void; onDone: (b
     },
   });
   useDraft(form);
-  const save = useSave({
-    send: ({ name, count, seats, days, redeemable, ...values }: typeof form.values, header) =>
-      api.POST('/api/v1/batches', {
-        params: { header },
-        body: {
-          ...values,
-          name: name.trim().toLowerCase().replace(/\s+/g, '-'),
-          count: Number(count),
-          seats: seats === '' ? null : seats,
-          term_seconds: days === '' ? null : days * 86_400,
-          redeemable: redeemable ? redeemable === 'true' : null,
-        },
-      }),
-    onDone: (batch) => {
-      onClose();
-      onDone(batch);
-    },
-  });
   const fields = { name: {}, customer: {}, plan: {}, count: {}, seats: {}, term_seconds: { input: 'days' } };
   const number = (name: 'count' | 'seats' | 'days', label: string, placeholder?: string) => (
     <NumberInput
@@ -63,12 +43,28 @@ export function BatchForm({ onClose, onDone }: { onClose: () => void; onDone: (b
     />
   );
   return (
-    <FormDialog
+    <SaveDialog
       title="New batch"
       submit="Create batch"
-      busy={save.isPending}
-      error={useFieldErrors(form, save.error, fields)}
-      onSubmit={form.onSubmit((values) => save.mutate(values))}
+      form={form}
+      fields={fields}
+      send={({ name, count, seats, days, redeemable, ...values }, header) =>
+        api.POST('/api/v1/batches', {
+          params: { header },
+          body: {
+            ...values,
+            name: name.trim().toLowerCase().replace(/\s+/g, '-'),
+            count: Number(count),
+            seats: seats === '' ? null : seats,
+            term_seconds: days === '' ? null : days * 86_400,
+            redeemable: redeemable ? redeemable === 'true' : null,
+          },
+        })
+      }
+      onDone={(batch) => {
+        onClose();
+        onDone(batch);
+      }}
       onClose={onClose}
     >
       <TextInput label="Name" placeholder="spring-bundle" data-autofocus {...form.getInputProps('name')} />
@@ -97,6 +93,6 @@ export function BatchForm({ onClose, onDone }: { onClose: () => void; onDone: (b
         data={REDEEMABLE}
         {...form.getInputProps('redeemable')}
       />
-    </FormDialog>
+    </SaveDialog>
   );
 }
