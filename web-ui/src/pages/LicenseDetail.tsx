@@ -13,7 +13,7 @@ import { WhatWasSold } from '../billing/WhatWasSold';
 import { ActivationsPlot } from '../computers/ActivationsPlot';
 import { Computers } from '../computers/Computers';
 import { billingText } from '../format/billing';
-import { furtherDates, overdueText, reasonText, replacedText, thenText, waitingTerm } from '../format/license';
+import { furtherDates, overdueText, replacedText, thenText, waitingTerm } from '../format/license';
 import { countsComputers, isUnlimited, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import { EditLicenseForm } from '../forms/EditLicenseForm';
