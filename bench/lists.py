@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import statistics
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from harness import arguments_of, node_on_disk, table, tell
@@ -47,6 +48,22 @@ def export_ms(node: Node, admin: Client) -> float:
         cursor = admin.must("GET", f"/licenses?sort=customer&limit=200{cursor and '&cursor='}{cursor}")["next_cursor"]
         pages += 1
     return (node.processor_seconds() - before) * 1000 / pages
+
+
+def plan_preview(node: Node, admin: Client) -> dict[str, float]:
+    """Previews a change that affects every license, while another client keeps changing the ledger."""
+    change = {"seats": 1, "holder": "user"}
+    waits: list[float] = []
+    before = node.processor_seconds()
+    admin.must("POST", "/plans/pro/preview", change)
+    alone = (node.processor_seconds() - before) * 1000
+    with ThreadPoolExecutor() as pool:
+        preview = pool.submit(admin.must, "POST", "/plans/pro/preview", change)
+        while not waits or not preview.done():
+            start = time.monotonic()
+            admin.must("PATCH", "/products/coditect", {"name": f"Coditect {len(waits)}"})
+            waits.append((time.monotonic() - start) * 1000)
+    return {"preview of a plan's change, ms": alone, "longest other change meanwhile, ms": max(waits)}
 
 
 def measure(node: Node, admin: Client, usher: Path) -> dict[str, float]:
@@ -90,7 +107,7 @@ def main() -> None:
             imported = (node.processor_seconds() - before) * 1e6 / (size - stored)
             for usher, columns in results.items():
                 columns.append(measure(node, admin, usher))
-            results[asked.usher][-1]["import of a row, µs"] = imported
+            results[asked.usher][-1] |= {"import of a row, µs": imported, **plan_preview(node, admin)}
     for usher, columns in results.items():
         print(f"\n{usher!s:56}" + "".join(f"{size:12,}" for size in asked.sizes))
         for name in columns[0]:

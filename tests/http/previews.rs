@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::import::import_with;
 use crate::loans::borrow;
 use crate::staff_changes::World;
-use crate::support::{Answer, text};
+use crate::support::{Answer, text, until};
 
 /// A plan's code, the members of a new license, and who has sold it.
 type Kind = (&'static str, Value, Option<Seller>);
@@ -93,21 +93,26 @@ async fn sell(world: &mut World, (plan, members, seller): &Kind) {
         let (sale, renews) = (world.sale("2090-02-10"), seller == Seller::Subscription);
         world.state(Statement::NewSale(Sale { seller, renews, ..sale })).await;
     }
+    if *plan == "falling" {
+        until("the fall", async || world.license().await.get("fell_back").cloned()).await;
+    }
     if *plan == "pro" && license["status"] == "active" && members.get("term_from").is_none() {
         spend(world, 4).await;
     }
 }
 
 async fn spend(world: &World, amount: u64) {
-    let seat = world.server.acquire(&world.sold.key, "ann").await.expect(200);
-    let used = json!({"token": seat["token"], "meter": "pages", "amount": amount});
+    let seat = world.server.acquire(&world.sold.key, "laptop-1").await.expect(200);
+    let used = json!({"token": seat["signed_token"], "meter": "pages", "amount": amount});
     world.server.post("/meters/spend", used).await.expect(200);
 }
 
-/// Without what says that a change was made.
+/// Without what says that a change was made, and without the seats in use: a session that has ended stays ended.
 fn content(mut license: Value) -> Value {
     let members = license.as_object_mut().unwrap();
-    members.retain(|name, _| !["version", "can_undo"].contains(&&**name));
+    members.retain(|name, _| !["version", "can_undo", "count"].contains(&&**name));
+    license["seats"]["in_use"].take();
+    license["seats"]["sessions"].take();
     license
 }
 
@@ -203,7 +208,7 @@ async fn a_preview_says_that_a_meter_becomes_empty_and_that_a_loan_continues() {
 async fn the_preview_of_a_plan_counts_each_effect_over_all_its_licenses() {
     let mut world = world().await;
     spend(&world, 30).await;
-    world.server.acquire(&world.sold.key, "ben").await.expect(200);
+    world.server.acquire(&world.sold.key, "laptop-2").await.expect(200);
     let first = world.sold.license.clone();
     sell(&mut world, &("pro", json!({"seats": 9}), None)).await;
     sell(&mut world, &kinds()[0]).await;
@@ -250,19 +255,17 @@ async fn the_preview_of_a_plan_counts_each_effect_over_all_its_licenses() {
 async fn the_preview_of_a_plan_says_who_gets_or_loses_the_free_plan() {
     let mut world = world().await;
     sell(&mut world, &kinds()[4]).await;
-    let effects = async |free: Value| {
+    for (free, effect, status) in [
+        (json!("basic"), "1 license will get the plan Basic now.", "active"),
+        (json!(null), "1 license will stop working.", "expired"),
+    ] {
         let change = json!({"falls_back_to": free});
         let preview = world.server.post("/plans/pro/preview", change.clone()).await;
+        assert_eq!(preview.expect(200)["effects"][0], effect);
         world.server.patch("/plans/pro", change).await.expect(200);
-        (
-            text(&preview.expect(200)["effects"][0]),
-            text(&world.license().await["status"]),
-        )
-    };
-    let (gets, loses) = (effects(json!("basic")).await, effects(json!(null)).await);
-    assert_eq!(
-        (&*gets.0, &*gets.1),
-        ("1 license will get the plan Basic now.", "active")
-    );
-    assert_eq!((&*loses.0, &*loses.1), ("1 license will stop working.", "expired"));
+        until(status, async || {
+            (world.license().await["status"] == status).then_some(())
+        })
+        .await;
+    }
 }

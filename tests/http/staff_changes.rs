@@ -17,7 +17,7 @@ pub(crate) struct World {
 }
 
 impl World {
-    pub async fn at(cluster_version: ClusterVersion) -> Self {
+    pub(crate) async fn at(cluster_version: ClusterVersion) -> Self {
         let options = Options {
             cluster_version,
             ..Options::default()
@@ -38,7 +38,7 @@ impl World {
         world
     }
 
-    pub fn sale(&self, day: &str) -> Sale {
+    pub(crate) fn sale(&self, day: &str) -> Sale {
         let paid_until = usher_api::http::time::day_begins(day).unwrap();
         Sale {
             seller: Seller::Subscription,
@@ -52,36 +52,36 @@ impl World {
         }
     }
 
-    pub async fn state(&self, statement: Statement) {
+    pub(crate) async fn state(&self, statement: Statement) {
         let state = StateLicense::new(self.sold.license.parse().unwrap(), None, vec![statement]);
         let cluster = self.server.server.node().cluster();
         let applied = cluster.propose(Proposal::by_system(state.into())).await.unwrap();
         assert!(matches!(applied.outcome, Outcome::Changed { .. }), "{applied:?}");
     }
 
-    pub fn path(&self, rest: &str) -> String {
+    pub(crate) fn path(&self, rest: &str) -> String {
         format!("/licenses/{}{rest}", self.sold.license)
     }
 
-    pub async fn license(&self) -> Value {
+    pub(crate) async fn license(&self) -> Value {
         self.server.get(&self.path("")).await.expect(200)
     }
 
-    pub async fn meters(&self) -> Value {
+    pub(crate) async fn meters(&self) -> Value {
         self.server.get(&self.path("/meters")).await.expect(200)["items"].take()
     }
 
-    pub async fn preview(&self, change: &str, body: Value) -> Answer {
+    pub(crate) async fn preview(&self, change: &str, body: Value) -> Answer {
         let of_meter = ["allowance", "lower_use", "top_up"].contains(&change);
         let path = self.path(if of_meter { "/meters/preview" } else { "/preview" });
         self.server.post(&path, json!({change: body})).await
     }
 
-    pub async fn change(&self, change: &str, body: Value) -> Answer {
+    pub(crate) async fn change(&self, change: &str, body: Value) -> Answer {
         Answer::of(self.call(change).json(&body)).await
     }
 
-    pub fn call(&self, change: &str) -> reqwest::RequestBuilder {
+    pub(crate) fn call(&self, change: &str) -> reqwest::RequestBuilder {
         let (method, rest) = match change {
             "update" => ("PATCH", String::new()),
             "units" => ("PATCH", "/units".to_owned()),
@@ -92,18 +92,23 @@ impl World {
     }
 
     /// The license, with its meters and the amounts of its units.
-    pub async fn whole(&self) -> Value {
+    pub(crate) async fn whole(&self) -> Value {
         let (mut license, units) = (self.license().await, self.server.get(&self.path("/units")).await);
         let units = units.expect(200)["units"].take();
         let amounts = units.as_array().unwrap()[1..].iter();
         license["units"] = amounts.map(|it| (text(&it["unit"]), it["amount"].clone())).collect();
         license["meters"] = self.meters().await;
+        for meter in license["meters"].as_array_mut().unwrap() {
+            // These follow the present time.
+            meter["started_at"].take();
+            meter["days"].take();
+        }
         license
     }
 
     /// Makes a change, and checks that its preview has changed nothing and equals the result, or that both are refused
     /// in the same way. Returns whether the change was made.
-    pub async fn try_as_previewed(&self, change: &str, body: Value) -> bool {
+    pub(crate) async fn try_as_previewed(&self, change: &str, body: Value) -> bool {
         let before = self.whole().await;
         let (preview, case) = (
             self.preview(change, body.clone()).await,
