@@ -38,6 +38,7 @@ export const theme = {
   cursorType: 'pointer',
   components: {
     Button: { defaultProps: { size: 'xs' } },
+    NumberInput: { defaultProps: { allowNegative: false } },
     TextInput: { defaultProps: { size: 'sm' } },
     // A dialog's title is in a <header>, which assistive technology would take for the page's banner.
     Modal: {

@@ -42,9 +42,7 @@ export function BillingPanel({ license }: { license: License }) {
         )}
         <BillingActions license={license} sold={sold} />
       </Stack>
-      {sold.payments.length > 0 && (
-        <Table label="Payments" rows={sold.payments} id={({ id }) => id} columns={paymentColumns} />
-      )}
+      {sold.payments.length > 0 && <Table label="Payments" rows={sold.payments} columns={paymentColumns} />}
       {history.length > 0 && <History history={history} />}
     </Panel>
   );

@@ -76,7 +76,6 @@ function Order(props: {
         max={QUANTITY_MAX}
         clampBehavior="strict"
         allowDecimal={false}
-        allowNegative={false}
         value={typed}
         onChange={setTyped}
         data-autofocus

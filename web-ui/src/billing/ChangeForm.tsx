@@ -70,7 +70,6 @@ export function ChangeForm({ license, subscription, onClose }: Props) {
           label="Seats"
           description={`Now ${subscription.price?.whole_plan ? 'those of the plan' : subscription.seats}, with ${license.seats.in_use} in use.`}
           allowDecimal={false}
-          allowNegative={false}
           error={!isValid && `Enter ${seats_min} to ${quantity(seats_max, 'seat')}.`}
           value={values.seats || ''}
           onChange={(seats) => setValues({ ...values, seats: Number(seats) })}

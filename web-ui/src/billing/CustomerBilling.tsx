@@ -49,7 +49,7 @@ export function CustomerPayments({ customer }: { customer: string }) {
   if (query.isPlaceholderData || !query.data?.pages[0]?.items.length) return null;
   return (
     <Panel title="One-time payments" flush>
-      <PagedTable label="One-time payments" query={query} id={({ id }) => id} columns={paymentColumns} empty={null} />
+      <PagedTable label="One-time payments" query={query} columns={paymentColumns} empty={null} />
     </Panel>
   );
 }

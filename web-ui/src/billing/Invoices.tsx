@@ -23,7 +23,6 @@ export function Invoices({ license, changedAt }: { license: string; changedAt: s
         <Table
           label="Invoices"
           rows={items}
-          id={({ id }) => id}
           columns={[
             {
               label: 'Invoice',

@@ -108,7 +108,7 @@ function Form({ offer, inactive, onClose }: { offer: Offer; inactive?: string[];
   const isActive = (id?: string) => atStripe.data?.items.some(({ price }) => price.id === id) ?? true;
   const currentTopUps = top_ups.map((row) => (isActive(row.id) ? row : { ...row, id: undefined }));
   const number = (name: keyof Values, label: string) => (
-    <NumberInput label={label} allowDecimal={false} allowNegative={false} {...form.getInputProps(name)} />
+    <NumberInput label={label} allowDecimal={false} {...form.getInputProps(name)} />
   );
   return (
     <FormDialog
@@ -159,7 +159,6 @@ function Form({ offer, inactive, onClose }: { offer: Offer; inactive?: string[];
           label="Days of updates"
           description="For new licenses of the plan, except imported ones. Leave empty to include all updates."
           allowDecimal={false}
-          allowNegative={false}
           {...form.getInputProps('updates_days')}
         />
       )}

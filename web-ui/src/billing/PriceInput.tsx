@@ -98,7 +98,7 @@ function Draft(props: {
   onChange: (change: Partial<PriceDraft>) => void;
 }) {
   const { name, per, draft, onChange } = props;
-  const money = { allowNegative: false, hideControls: true, decimalScale: decimalsOf(draft.currency.toLowerCase()) };
+  const money = { hideControls: true, decimalScale: decimalsOf(draft.currency.toLowerCase()) };
   return (
     <>
       <Group gap="xs" wrap="nowrap">

@@ -61,7 +61,7 @@ export function SubscriptionPanel(props: { license: License; isBrief?: boolean; 
       </Stack>
       {subscription && hasInvoices && <Invoices license={license.id} changedAt={subscription.changed_at} />}
       {isBrief && hasInvoices && sold.payments.length > 0 && (
-        <Table label="Orders" rows={sold.payments} id={({ id }) => id} columns={orderColumns} />
+        <Table label="Orders" rows={sold.payments} columns={orderColumns} />
       )}
     </Panel>
   );

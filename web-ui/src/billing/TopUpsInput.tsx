@@ -17,7 +17,7 @@ export function TopUpsInput(props: {
 }) {
   const { meters, value, error, onChange } = props;
   const [meter] = meters;
-  const number = { allowNegative: false, hideControls: true, flex: 1 };
+  const number = { hideControls: true, flex: 1 };
   // On a phone, the price goes to a second line.
   const half = { gap: 6, wrap: 'nowrap', flex: '1 1 220px' } as const;
   return (

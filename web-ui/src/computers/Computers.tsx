@@ -91,7 +91,6 @@ export function Computers({ license, more }: { license: License; more?: ReactNod
       <PagedTable
         label="Computers"
         query={query}
-        id={({ id }) => id}
         columns={[...COLUMNS, ...(isTrial ? [TRIAL_END] : []), ...(mayAct ? [action] : [])]}
         empty={
           search ? (

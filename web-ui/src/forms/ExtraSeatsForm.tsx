@@ -41,7 +41,6 @@ export function ExtraSeatsForm({ license, onClose }: { license: License; onClose
         description={`In addition to the license's regular ${noun}s.`}
         min={1}
         allowDecimal={false}
-        allowNegative={false}
         data-autofocus
         {...form.getInputProps('seats')}
       />

@@ -31,7 +31,6 @@ export function DateInputs({
         placeholder="None"
         suffix=" days"
         min={0}
-        allowNegative={false}
         {...form.getInputProps('late_days')}
       />
       <LastDayInput

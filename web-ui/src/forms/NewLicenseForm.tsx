@@ -114,7 +114,6 @@ export function NewLicenseForm(props: {
               placeholder="None"
               suffix=" days"
               min={0}
-              allowNegative={false}
               {...form.getInputProps('term_days')}
             />
             <NativeSelect

@@ -179,7 +179,6 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
             description="On each computer, from its first start"
             suffix=" days"
             min={0}
-            allowNegative={false}
             {...form.getInputProps('trial_days')}
           />
         ) : (
@@ -198,7 +197,6 @@ export function PlanForm(props: { product: Product; plan?: Plan; onClose: () => 
             placeholder="All updates"
             suffix=" days"
             allowDecimal={false}
-            allowNegative={false}
             {...form.getInputProps('updates_days')}
           />
         )}

@@ -41,7 +41,6 @@ export function Outbox({ state }: { state?: Schemas['MailState'] }) {
       <PagedTable
         label="Messages"
         query={query}
-        id={({ id }) => id}
         columns={[
           { label: 'Subject', wrap: true, cell: ({ subject }) => <b>{subject}</b> },
           { label: 'To', wrap: true, cell: ({ to }) => to },

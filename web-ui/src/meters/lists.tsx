@@ -49,7 +49,6 @@ function List<Row extends { id: string }>(
       <Table
         label={`${title} of ${props.meter}`}
         rows={isWhole ? rows : rows.slice(0, SHOWN)}
-        id={({ id }) => id}
         columns={props.mayChange ? [...columns, { label: '', align: 'right', cell: props.action }] : columns}
       />
     </div>

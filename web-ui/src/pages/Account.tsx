@@ -262,7 +262,6 @@ function Logins() {
             <Table
               label="Logins"
               rows={items}
-              id={({ id }) => id}
               columns={[
                 {
                   label: 'Browser',

@@ -36,7 +36,6 @@ export function Page() {
         <PagedTable
           label="API tokens"
           query={query}
-          id={({ id }) => id}
           columns={[
             { label: 'Name', wrap: true, cell: ({ name }) => <b>{tokenName(name)}</b> },
             {

@@ -123,7 +123,6 @@ function Nodes({ view, mayChange }: { view: Cluster; mayChange: boolean }) {
       <Table
         label="Nodes"
         rows={view.nodes}
-        id={({ id }) => id}
         columns={[
           {
             label: 'Node',
@@ -284,7 +283,6 @@ function JoinTokens() {
             <Table
               label="Join tokens"
               rows={[...items].reverse()}
-              id={({ id }) => id}
               columns={[
                 { label: 'Token', cell: ({ id }) => <ShortId value={id} /> },
                 {

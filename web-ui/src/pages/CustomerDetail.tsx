@@ -109,7 +109,6 @@ function Detail({ customer }: { customer: Customer }) {
         <PagedTable
           label={`Licenses of ${customer.name}`}
           query={licenses}
-          id={({ id }) => id}
           columns={customerLicenseColumns}
           empty={
             <EmptyState
@@ -185,12 +184,7 @@ function Refusals({ customer }: { customer: Customer }) {
           items.length === 0 ? (
             <EmptyState title="No refusals" />
           ) : (
-            <Table
-              label={`Refusals of ${customer.name}`}
-              rows={items.slice(0, REFUSALS)}
-              id={({ id }) => id}
-              columns={refusalColumns}
-            />
+            <Table label={`Refusals of ${customer.name}`} rows={items.slice(0, REFUSALS)} columns={refusalColumns} />
           )
         }
       </QueryResult>

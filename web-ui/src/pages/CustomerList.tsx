@@ -112,7 +112,6 @@ export function Page() {
         <PagedTable
           label="Customers"
           query={query}
-          id={({ id }) => id}
           columns={columns}
           sorting={sorting}
           empty={

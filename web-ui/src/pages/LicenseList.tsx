@@ -164,7 +164,6 @@ export function Page() {
         <PagedTable
           label="Licenses"
           query={query}
-          id={({ id }) => id}
           columns={licenseColumns}
           sorting={sorting}
           selection={mayChange ? selection : undefined}

@@ -36,7 +36,6 @@ export function Page() {
         <PagedTable
           label="Products"
           query={query}
-          id={({ id }) => id}
           columns={[
             {
               label: 'Product',

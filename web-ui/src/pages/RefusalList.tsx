@@ -85,7 +85,6 @@ export function Page() {
         <PagedTable
           label="Refusals"
           query={query}
-          id={({ id }) => id}
           columns={refusalColumns}
           empty={
             <EmptyState

@@ -68,7 +68,6 @@ export function Page() {
               <Table
                 label="Endpoints"
                 rows={items}
-                id={({ id }) => id}
                 columns={[
                   { label: 'URL', wrap: true, cell: ({ url }) => <b>{url}</b> },
                   { label: 'Events', wrap: true, cell: ({ events }) => events.join(', ') || 'all' },

@@ -68,14 +68,7 @@ export function PersonTable(props: {
   const columns = [name, ...(props.withCustomer ? [CUSTOMER] : []), ...rest, ...(mayInvite ? [actions] : [])];
   return (
     <>
-      <PagedTable
-        label={props.label}
-        query={query}
-        sorting={sorting}
-        id={({ id }) => id}
-        columns={columns}
-        empty={props.empty}
-      />
+      <PagedTable label={props.label} query={query} sorting={sorting} columns={columns} empty={props.empty} />
       {person && ask === 'edit' && <PersonForm person={person} onClose={close} onLink={setLink} />}
       {person && ask === 'export' && <ExportData whose={{ person: person.id }} name={person.name} onClose={close} />}
       {person && ask === 'erase' && <EraseData whose={{ person: person.id }} name={person.name} onClose={close} />}

@@ -82,7 +82,6 @@ export function SettingsForm({ license, rules, onClose }: Props) {
         label="Smaller requests may pass for"
         description="After that, what becomes free is saved for the first one that waits. With 0, nobody passes."
         suffix=" min"
-        allowNegative={false}
         data-autofocus
         {...form.getInputProps('minutes')}
       />

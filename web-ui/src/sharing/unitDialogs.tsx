@@ -19,7 +19,7 @@ interface Props {
   onClose: () => void;
 }
 
-const COUNT = { allowDecimal: false, allowNegative: false, thousandSeparator: ',' };
+const COUNT = { allowDecimal: false, thousandSeparator: ',' };
 
 export function OwnUnitsForm({ license, units, onClose }: Props) {
   // The amounts are keyed by position, not by name, because the form library reads a dot in a name as a path.

@@ -144,7 +144,6 @@ function Pools({ license, installed }: { license: Schemas['LicenseInGrant']; ins
         <Table
           label={`Pools of ${license.name}`}
           rows={pools}
-          id={({ id }) => id}
           columns={[
             {
               label: 'Pool',

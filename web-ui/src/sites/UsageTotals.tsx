@@ -20,7 +20,6 @@ export function UsageTotals({ usage, grant }: { usage: Schemas['UsageSummary']; 
       <Table
         label={period}
         rows={usage.licenses}
-        id={({ id }) => id}
         columns={[
           {
             label: period,

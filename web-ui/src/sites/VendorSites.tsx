@@ -125,12 +125,7 @@ export function VendorSites({ mayIssue }: { mayIssue: boolean }) {
                 A site sends you a request file, and you answer it with a grant.
               </EmptyState>
             ) : (
-              <Table
-                label="Sites"
-                rows={sites}
-                id={({ id }) => id}
-                columns={[...COLUMNS, { label: '', align: 'right', cell: buttons }]}
-              />
+              <Table label="Sites" rows={sites} columns={[...COLUMNS, { label: '', align: 'right', cell: buttons }]} />
             )
           }
         </QueryResult>

@@ -109,7 +109,6 @@ function Grant({ grant }: { grant: Schemas['SiteGrant'] }) {
       <Table
         label="Licenses of the grant"
         rows={grant.licenses}
-        id={({ id }) => id}
         columns={[
           { label: 'License', wrap: true, cell: ({ name }) => name },
           { label: 'Seats', align: 'right', cell: ({ terms }) => seatNumber(terms.seats) },

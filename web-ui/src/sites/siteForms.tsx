@@ -118,7 +118,6 @@ export function PoolForm(props: {
         label="Seats"
         description={isUnlimited(free) ? `${seatNumber(free)} for each pool.` : `At most ${free}, including overage.`}
         allowDecimal={false}
-        allowNegative={false}
         {...form.getInputProps('seats')}
       />
       {search}
@@ -130,7 +129,6 @@ export function PoolForm(props: {
               label={`Amount of ${unit}`}
               description={`At most ${left.toLocaleString('en')}.`}
               allowDecimal={false}
-              allowNegative={false}
               {...form.getInputProps(`units.${place}`)}
             />
           ),

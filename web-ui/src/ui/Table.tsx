@@ -150,16 +150,17 @@ export function Table<T, Key extends string = string>(props: {
   label: string;
   rows: T[];
   columns: Column<T, Key>[];
-  id: (row: T) => string | number;
+  /** The key of a row that has no member `id`. */
+  id?: (row: T) => string | number;
   sorting?: Sorting<Key>;
   selection?: Selection<T>;
 }) {
-  const { rows, columns, selection } = props;
+  const { rows, columns, selection, id = (row) => (row as { id: string }).id } = props;
   const selectAll = selection && <SelectAll rows={rows} selection={selection} />;
   return (
     <TableFrame label={props.label} columns={columns} sorting={props.sorting} selectAll={selectAll}>
       {rows.map((row) => (
-        <TableRow key={props.id(row)} row={row} columns={columns} selection={selection} />
+        <TableRow key={id(row)} row={row} columns={columns} selection={selection} />
       ))}
     </TableFrame>
   );
@@ -207,7 +208,8 @@ export function PagedTable<T, Key extends string = string>(props: {
   label: string;
   query: Pages<T>;
   columns: Column<T, Key>[];
-  id: (row: T) => string | number;
+  /** The key of a row that has no member `id`. */
+  id?: (row: T) => string | number;
   empty: ReactNode;
   sorting?: Sorting<Key>;
   selection?: Selection<T>;

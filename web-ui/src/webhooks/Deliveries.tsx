@@ -41,7 +41,6 @@ export function Deliveries({ webhooks }: { webhooks: Schemas['Webhook'][] }) {
       <PagedTable
         label="Deliveries"
         query={query}
-        id={({ id }) => id}
         columns={[
           { label: 'Event', cell: ({ event }) => <b>{event}</b> },
           {

@@ -11,7 +11,7 @@ import type { Values } from './values';
 
 type Form = UseFormReturnType<Values>;
 
-const DAYS = { suffix: ' days', min: 0, allowNegative: false };
+const DAYS = { suffix: ' days', min: 0 };
 
 export function OfflineFor({ form }: { form: Form }) {
   const isForever = form.values.is_forever;

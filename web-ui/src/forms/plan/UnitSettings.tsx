@@ -4,7 +4,7 @@ import type { UseFormReturnType } from '@mantine/form';
 import { useNameSearch } from '../../sharing/useUnitSearch';
 import type { Values } from './values';
 
-const NUMBER = { allowDecimal: false, allowNegative: false, thousandSeparator: ',', w: 130 };
+const NUMBER = { allowDecimal: false, thousandSeparator: ',', w: 130 };
 
 const COUNTING = [
   { value: 'sum', label: 'All sessions add up' },

@@ -34,13 +34,7 @@ export function BatchForm({ onClose, onDone }: { onClose: () => void; onDone: (b
   useDraft(form);
   const fields = { name: {}, customer: {}, plan: {}, count: {}, seats: {}, term_seconds: { input: 'days' } };
   const number = (name: 'count' | 'seats' | 'days', label: string, placeholder?: string) => (
-    <NumberInput
-      label={label}
-      placeholder={placeholder}
-      allowDecimal={false}
-      allowNegative={false}
-      {...form.getInputProps(name)}
-    />
+    <NumberInput label={label} placeholder={placeholder} allowDecimal={false} {...form.getInputProps(name)} />
   );
   return (
     <SaveDialog

@@ -39,7 +39,6 @@ export function Choices(props: { offer: Offer; choice: BuyChoice; onChange: (cha
             step={packOf(offer)}
             clampBehavior="none"
             allowDecimal={false}
-            allowNegative={false}
             value={typed ?? seatsOf(offer, choice.seats)}
             onChange={(seats) => {
               setTyped(seats);

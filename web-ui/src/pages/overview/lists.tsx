@@ -24,7 +24,6 @@ export function ByProduct({ summary: { products } }: { summary: Summary }) {
       <Table
         label="By product"
         rows={products}
-        id={({ id }) => id}
         columns={[
           {
             label: 'Product',
@@ -70,7 +69,6 @@ export function Pools() {
       <PagedTable
         label="Pools"
         query={query}
-        id={({ id }) => id}
         empty={<EmptyState title="No pool is active" />}
         columns={[
           {
@@ -119,7 +117,6 @@ function Ending(props: { title: string; next: License[]; end: (license: License)
       <Table
         label={props.title}
         rows={props.next}
-        id={({ id }) => id}
         columns={[
           {
             label: 'License',
@@ -151,7 +148,7 @@ export function LatestRefusals() {
         </Link>
       }
     >
-      <Table label="Latest refusals" rows={refused} id={({ id }) => id} columns={refusalColumns} />
+      <Table label="Latest refusals" rows={refused} columns={refusalColumns} />
     </Panel>
   );
 }

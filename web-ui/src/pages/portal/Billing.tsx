@@ -61,7 +61,7 @@ function Orders() {
   if (!query.data?.pages[0]?.items.length) return null;
   return (
     <Panel title="Orders" flush>
-      <PagedTable label="Orders" query={query} id={({ id }) => id} columns={orderColumns} empty={null} />
+      <PagedTable label="Orders" query={query} columns={orderColumns} empty={null} />
     </Panel>
   );
 }

@@ -257,7 +257,6 @@ function Refused({ license }: { license: License }) {
       <PagedTable
         label="Who was refused"
         query={query}
-        id={({ id }) => id}
         columns={portalRefusalColumns}
         empty={
           <EmptyState title={license.meters ? 'Nobody was refused a seat' : 'No refusals'}>

@@ -87,7 +87,6 @@ export function PlanTable({ product, plans, onOpen }: Props) {
       rows={[...plans].sort(
         (one, other) => Number(one.archived) - Number(other.archived) || one.created_at.localeCompare(other.created_at),
       )}
-      id={({ id }) => id}
       columns={[
         ...columnsOf(plans),
         { label: 'Offer', wrap: true, cell: offer },

@@ -91,7 +91,7 @@ export function Page() {
             </Panel>
             {statistics.at_risk.length > 0 && (
               <Panel title="Subscriptions at risk" flush>
-                <Table label="Subscriptions at risk" rows={statistics.at_risk} id={({ id }) => id} columns={columns} />
+                <Table label="Subscriptions at risk" rows={statistics.at_risk} columns={columns} />
               </Panel>
             )}
             <OneTimeSales {...statistics} />
@@ -210,7 +210,6 @@ function Subscriptions({ by_state }: Pick<Statistics, 'by_state'>) {
       <PagedTable
         label="Subscriptions"
         query={query}
-        id={({ id }) => id}
         columns={columns}
         empty={<EmptyState title="No subscriptions yet" />}
       />

@@ -68,12 +68,7 @@ export function IdentityProviders() {
               that account, and to count seats by user.
             </EmptyState>
           ) : (
-            <Table
-              label="Identity providers"
-              rows={items}
-              id={({ id }) => id}
-              columns={mayChange ? [...COLUMNS, actions] : COLUMNS}
-            />
+            <Table label="Identity providers" rows={items} columns={mayChange ? [...COLUMNS, actions] : COLUMNS} />
           )
         }
       </QueryResult>
