@@ -57,6 +57,9 @@ def test_a_team_admin_borrows_and_returns_a_seat_and_only_the_vendor_writes_one_
 
     vendor = open_tab()
     vendor.open_with_token(f"{server.url}/licenses/{license['id']}", server.token)
+    vendor.choose_from_more("Revoke")
+    vendor.sees("1 borrowed seat will keep the old terms until")
+    vendor.confirm("Cancel")
     vendor.button(re.compile("^Write off the seat")).click()
     vendor.dialog.get_by_label("Reason").fill("left on a train")
     vendor.check_accessibility()
