@@ -75,6 +75,7 @@ def test_customers_with_one_name_or_address_are_found_and_told_apart(server, tab
     second = tab.page.url.rpartition("/")[2]
 
     tab.navigation.get_by_role("link", name="Licenses").click()
+    tab.page.get_by_role("heading", name="Licenses", level=1).wait_for()
     tab.press("New license")
     tab.pick("Customer", re.compile(f"John Smith .*…{second[-5:]}"))
     tab.pick("Plan", re.compile("Team"))
