@@ -1,6 +1,10 @@
 """The success metrics of the last hour on the overview."""
 
 import re
+import signal
+import time
+
+from usher_kit import until
 
 
 def test_the_overview_shows_success_metrics_and_a_refusal_is_no_failure(cluster, tab):
@@ -13,3 +17,13 @@ def test_the_overview_shows_success_metrics_and_a_refusal_is_no_failure(cluster,
     tab.refresh_until_visible(success.get_by_text("Target met: above 99 %"))
     latency.get_by_text(re.compile(r"^[\d.]+ ms$")).wait_for()
     tab.check_accessibility()
+
+
+def test_a_stall_of_the_server_does_not_count_as_late_cleanup(server):
+    server.acquire(server.sell("Stall", "Stall Ltd", ttl_seconds=4)["license_key"], "crashed")
+    [node] = server.nodes
+    node.send_signal(signal.SIGSTOP)
+    time.sleep(4)
+    node.send_signal(signal.SIGCONT)
+    until(lambda: server.must("GET", "/sessions")["items"] == [])
+    assert server.must("GET", "/cluster/service-levels")["silence_max_seconds"] <= 4

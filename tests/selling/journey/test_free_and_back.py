@@ -134,10 +134,10 @@ def test_a_buyer_goes_from_a_trial_to_free_to_pro_and_back_with_one_key(shop: Sh
     tab.sees("You are now on Free", "Studio Pro ended on")
     tab.inspect("phone-free-again")
     runs_as("free", 1)
-    records = shop.usher.must("GET", f"/audit?about={shop.license()['id']}&event=changed&order=desc")["items"]
-    updates = [record for record in records if record["command"] == "update_license" and record["changes"]]
-    fell_back, reduced, bought = updates[:3]
-    assert [record.get("actor_name") for record in (fell_back, reduced, bought)] == [None, None, "Stripe"]
+    records = shop.usher.must("GET", f"/audit?about={shop.license()['id']}&command=update_license")["items"]
+    # The trial's end and the reduction follow from the time, and the purchase between them from Stripe.
+    actors = [record.get("actor_name") for record in records if record.get("changes")]
+    assert actors[:3] == [None, "Stripe", None], records
 
     tab.press("Buy again")
     tab.press("Continue to payment")

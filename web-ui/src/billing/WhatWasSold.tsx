@@ -2,7 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import type { License } from '../api/queries';
 import { waitingTerm } from '../format/license';
-import { seatNoun, seatNumber } from '../format/seats';
+import { isUnlimited, seatCount, seatNoun } from '../format/seats';
 import { stretches, timeParts } from '../format/soldTime';
 import { dateText } from '../format/time';
 import { meters } from '../meters/queries';
@@ -29,11 +29,11 @@ export function WhatWasSold({ license }: { license: License }) {
           ...(origins && {
             Seller: SELLERS[origins.seller],
             Plan: origins.plan.text,
-            [`Number of ${seatNoun(license)}s`]: origins.seats.text,
+            ...(!isUnlimited(license.seats.limit) && { [`Number of ${seatNoun(license)}s`]: origins.seats.text }),
             Updates: origins.updates.text,
           }),
           ...(reduction && {
-            'Waiting reduction': `From ${dateText(reduction.at)}: ${reduction.plan.name}, ${seatNoun(license)}s: ${seatNumber(reduction.seats)}`,
+            'Waiting reduction': `From ${dateText(reduction.at)}: ${reduction.plan.name} with ${seatCount(reduction.seats, seatNoun(license))}`,
           }),
           ...Object.fromEntries(resets),
         }}

@@ -1,7 +1,7 @@
 // The time of a license as consecutive parts, for its bar.
 import type { Schemas } from '../api/client';
 import type { License } from '../api/queries';
-import { dateText, durationText } from './time';
+import { DAY, dateText, durationText } from './time';
 
 type Part = Pick<Schemas['OriginPart'], 'from' | 'until' | 'text'> & { kind: Schemas['OriginKind'] | 'late' };
 type Dates = Pick<License, 'starts_at' | 'expires_at' | 'late_seconds' | 'origins' | 'falls_back_to' | 'fell_back'>;
@@ -39,7 +39,7 @@ export function stretches(license: Dates, now: number) {
   }
   add('none', now + 1);
   // A stretch without an end is drawn a little beyond today and beyond its start.
-  const drawn = (from: number) => Math.max(from, now) + Math.max(Math.max(from, now) - start, 1) / 4;
+  const drawn = (from: number) => Math.max(from, now) + Math.max(Math.max(from, now) - start, 30 * DAY * 1000) / 4;
   return all.map(({ kind, from, until }) => {
     const length = (Number.isFinite(until) ? until : drawn(from)) - from;
     return {

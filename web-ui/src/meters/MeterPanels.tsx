@@ -1,7 +1,6 @@
 // One panel for each meter of a license, for staff and for customers.
 
 import { Button, Menu } from '@mantine/core';
-import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { billing } from '../api/billing';
 import type { License } from '../api/queries';
@@ -9,6 +8,7 @@ import { useIsSite } from '../api/sites';
 import { useAccount, usePermissions } from '../auth/login';
 import { BuyTopUp } from '../billing/BuyTopUp';
 import { ErrorMessage } from '../ui/ErrorMessage';
+import { MoreMenu } from '../ui/MoreMenu';
 import { Panel } from '../ui/PageLayout';
 import { QueryResult } from '../ui/QueryResult';
 import { useDialog } from '../ui/useDialog';
@@ -52,17 +52,10 @@ function MeterPanel({ license, meter }: { license: License; meter: Meter }) {
           Add a top-up
         </Button>
       )}
-      <Menu>
-        <Menu.Target>
-          <Button variant="default" size="compact-sm" aria-label={`Change ${name}`}>
-            <IconDots size={16} />
-          </Button>
-        </Menu.Target>
-        <Menu.Dropdown>
-          {mayGive && <Menu.Item onClick={() => open(`allowance:${name}`)}>Own allowance …</Menu.Item>}
-          {mayLower && <Menu.Item onClick={() => open(`lower:${name}`)}>Lower the count …</Menu.Item>}
-        </Menu.Dropdown>
-      </Menu>
+      <MoreMenu of="panel" label={`Change ${name}`}>
+        {mayGive && <Menu.Item onClick={() => open(`allowance:${name}`)}>Own allowance …</Menu.Item>}
+        {mayLower && <Menu.Item onClick={() => open(`lower:${name}`)}>Lower the count …</Menu.Item>}
+      </MoreMenu>
     </>
   );
   return (

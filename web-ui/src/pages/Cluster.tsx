@@ -1,5 +1,4 @@
 import { Button, Menu, Text, TextInput } from '@mantine/core';
-import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api } from '../api/client';
@@ -16,6 +15,7 @@ import { Callout } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
 import { FactList } from '../ui/FactList';
 import { FormDialog } from '../ui/FormDialog';
+import { MoreMenu } from '../ui/MoreMenu';
 import { OneTimeSecret } from '../ui/OneTimeSecret';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
@@ -149,25 +149,18 @@ function Nodes({ view, mayChange }: { view: Cluster; mayChange: boolean }) {
                   label: '',
                   align: 'right' as const,
                   cell: (node: Node) => (
-                    <Menu>
-                      <Menu.Target>
-                        <Button variant="default" size="compact-xs" px={6} aria-label={`More about ${node.name}`}>
-                          <IconDots size={14} />
-                        </Button>
-                      </Menu.Target>
-                      <Menu.Dropdown>
-                        <Menu.Item
-                          data-autofocus={node.role === 'voter' || undefined}
-                          disabled={node.role !== 'voter'}
-                          onClick={() => open(`lead:${node.id}`)}
-                        >
-                          Make leader …
-                        </Menu.Item>
-                        <Menu.Item data-autofocus c="var(--usher-bad)" onClick={() => open(`remove:${node.id}`)}>
-                          Remove …
-                        </Menu.Item>
-                      </Menu.Dropdown>
-                    </Menu>
+                    <MoreMenu of="row" label={`More about ${node.name}`}>
+                      <Menu.Item
+                        data-autofocus={node.role === 'voter' || undefined}
+                        disabled={node.role !== 'voter'}
+                        onClick={() => open(`lead:${node.id}`)}
+                      >
+                        Make leader …
+                      </Menu.Item>
+                      <Menu.Item data-autofocus c="var(--usher-bad)" onClick={() => open(`remove:${node.id}`)}>
+                        Remove …
+                      </Menu.Item>
+                    </MoreMenu>
                   ),
                 },
               ]

@@ -1,5 +1,4 @@
 import { Button, Menu } from '@mantine/core';
-import { IconDots } from '@tabler/icons-react';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Link, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
@@ -20,6 +19,7 @@ import { LiveSeatTable } from '../seats/LiveSeatTable';
 import { CopyIcon, ShortId } from '../ui/CopyIcon';
 import { FactList } from '../ui/FactList';
 import { customerLicenseColumns } from '../ui/licenseColumns';
+import { MoreMenu } from '../ui/MoreMenu';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult, ResourcePage } from '../ui/QueryResult';
 import { refusalColumns } from '../ui/refusalColumns';
@@ -66,23 +66,16 @@ function Detail({ customer }: { customer: Customer }) {
             </>
           )}
           {exportData && (
-            <Menu>
-              <Menu.Target>
-                <Button variant="default" px={8} aria-label="More actions">
-                  <IconDots size={16} />
-                </Button>
-              </Menu.Target>
-              <Menu.Dropdown>
-                <Menu.Item data-autofocus onClick={() => open('export')}>
-                  Export personal data …
+            <MoreMenu of="page" label="More actions">
+              <Menu.Item data-autofocus onClick={() => open('export')}>
+                Export personal data …
+              </Menu.Item>
+              {administer && (
+                <Menu.Item c="var(--usher-bad)" onClick={() => open('erase')}>
+                  Erase personal data …
                 </Menu.Item>
-                {administer && (
-                  <Menu.Item c="var(--usher-bad)" onClick={() => open('erase')}>
-                    Erase personal data …
-                  </Menu.Item>
-                )}
-              </Menu.Dropdown>
-            </Menu>
+              )}
+            </MoreMenu>
           )}
         </>
       }

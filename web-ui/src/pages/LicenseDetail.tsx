@@ -1,5 +1,4 @@
 import { Button, Menu, Text } from '@mantine/core';
-import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { Link, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
@@ -40,6 +39,7 @@ import { ShortId } from '../ui/CopyIcon';
 import { CustomerLink } from '../ui/CustomerName';
 import { FactList } from '../ui/FactList';
 import { LicenseStatus } from '../ui/licenseColumns';
+import { MoreMenu } from '../ui/MoreMenu';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult, ResourcePage } from '../ui/QueryResult';
 import { countFact } from '../ui/SeatUsage';
@@ -255,37 +255,28 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
           Suspend
         </Button>
       )}
-      <Menu>
-        <Menu.Target>
-          <Button variant="default" px={8} aria-label="More">
-            <IconDots size={16} />
-          </Button>
-        </Menu.Target>
-        <Menu.Dropdown>
-          <Menu.Item data-autofocus onClick={() => onOpen('key')}>
-            New key …
-          </Menu.Item>
-          {license.trial && <Menu.Item onClick={() => onOpen('change')}>Room for computers …</Menu.Item>}
-          {license.status === 'suspended' && !license.suspensions?.some(({ cause }) => cause === 'staff') && (
-            <Menu.Item onClick={() => onOpen('suspend')}>Suspend for another reason …</Menu.Item>
-          )}
-          {!ends && (
-            <Menu.Item onClick={() => onOpen('extend')}>
-              {license.trial ? 'End of all trials' : 'Set an end'} …
-            </Menu.Item>
-          )}
-          <Menu.Item onClick={() => onOpen('dates')}>Late period and updates …</Menu.Item>
-          {!hasNamedSeats(license) && !countsComputers(license) && (
-            <Menu.Item onClick={() => onOpen('assign')}>Prepare named seats …</Menu.Item>
-          )}
-          {!countsComputers(license) && <Menu.Item onClick={() => onOpen('rule:new')}>Add a rule …</Menu.Item>}
-          {!isSite && <Menu.Item onClick={() => onOpen('move')}>Move to another customer …</Menu.Item>}
-          {license.can_undo && <Menu.Item onClick={() => onOpen('undo')}>Undo the last change …</Menu.Item>}
-          <Menu.Item c="var(--usher-bad)" onClick={() => onOpen('revoke')}>
-            Revoke …
-          </Menu.Item>
-        </Menu.Dropdown>
-      </Menu>
+      <MoreMenu of="page" label="More">
+        <Menu.Item data-autofocus onClick={() => onOpen('key')}>
+          New key …
+        </Menu.Item>
+        {license.trial && <Menu.Item onClick={() => onOpen('change')}>Room for computers …</Menu.Item>}
+        {license.status === 'suspended' && !license.suspensions?.some(({ cause }) => cause === 'staff') && (
+          <Menu.Item onClick={() => onOpen('suspend')}>Suspend for another reason …</Menu.Item>
+        )}
+        {!ends && (
+          <Menu.Item onClick={() => onOpen('extend')}>{license.trial ? 'End of all trials' : 'Set an end'} …</Menu.Item>
+        )}
+        <Menu.Item onClick={() => onOpen('dates')}>Late period and updates …</Menu.Item>
+        {!hasNamedSeats(license) && !countsComputers(license) && (
+          <Menu.Item onClick={() => onOpen('assign')}>Prepare named seats …</Menu.Item>
+        )}
+        {!countsComputers(license) && <Menu.Item onClick={() => onOpen('rule:new')}>Add a rule …</Menu.Item>}
+        {!isSite && <Menu.Item onClick={() => onOpen('move')}>Move to another customer …</Menu.Item>}
+        {license.can_undo && <Menu.Item onClick={() => onOpen('undo')}>Undo the last change …</Menu.Item>}
+        <Menu.Item c="var(--usher-bad)" onClick={() => onOpen('revoke')}>
+          Revoke …
+        </Menu.Item>
+      </MoreMenu>
     </>
   );
 }

@@ -1,7 +1,6 @@
 // A list of people with their actions: all people, or those of one customer.
 
-import { Button, Menu } from '@mantine/core';
-import { IconDots } from '@tabler/icons-react';
+import { Menu } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
 import type { Schemas } from '../api/client';
@@ -11,6 +10,7 @@ import { personStatus } from '../format/person';
 import { ContactForm } from '../forms/ContactForm';
 import { PersonForm } from '../forms/PersonForm';
 import { CustomerLink } from '../ui/CustomerName';
+import { MoreMenu } from '../ui/MoreMenu';
 import { RoleName } from '../ui/RoleName';
 import { Status } from '../ui/Status';
 import { type Column, PagedTable, type Sorting } from '../ui/Table';
@@ -106,38 +106,31 @@ function Actions({ person, onAsk }: { person: Person; onAsk: (ask: Action) => vo
   const { administer } = usePermissions();
   const isSelf = useAccount()?.id === person.id;
   return (
-    <Menu>
-      <Menu.Target>
-        <Button variant="default" size="compact-xs" px={6} aria-label={`More about ${person.name}`}>
-          <IconDots size={14} />
-        </Button>
-      </Menu.Target>
-      <Menu.Dropdown>
-        <Menu.Item data-autofocus onClick={() => onAsk('edit')}>
-          Edit …
-        </Menu.Item>
-        <Menu.Item onClick={() => onAsk('link')}>
-          {person.has_password ? 'Password reset link …' : 'New invitation link …'}
-        </Menu.Item>
-        {person.totp && !isSelf && <Menu.Item onClick={() => onAsk('totp')}>Turn off two-factor …</Menu.Item>}
-        {person.logins > 0 && !isSelf && <Menu.Item onClick={() => onAsk('logins')}>Sign out everywhere …</Menu.Item>}
-        {administer && <Menu.Item onClick={() => onAsk('export')}>Export personal data …</Menu.Item>}
-        {!isSelf && (
-          <>
-            <Menu.Item onClick={() => onAsk(person.disabled ? 'enable' : 'disable')}>
-              {person.disabled ? 'Enable …' : 'Disable …'}
+    <MoreMenu of="row" label={`More about ${person.name}`}>
+      <Menu.Item data-autofocus onClick={() => onAsk('edit')}>
+        Edit …
+      </Menu.Item>
+      <Menu.Item onClick={() => onAsk('link')}>
+        {person.has_password ? 'Password reset link …' : 'New invitation link …'}
+      </Menu.Item>
+      {person.totp && !isSelf && <Menu.Item onClick={() => onAsk('totp')}>Turn off two-factor …</Menu.Item>}
+      {person.logins > 0 && !isSelf && <Menu.Item onClick={() => onAsk('logins')}>Sign out everywhere …</Menu.Item>}
+      {administer && <Menu.Item onClick={() => onAsk('export')}>Export personal data …</Menu.Item>}
+      {!isSelf && (
+        <>
+          <Menu.Item onClick={() => onAsk(person.disabled ? 'enable' : 'disable')}>
+            {person.disabled ? 'Enable …' : 'Disable …'}
+          </Menu.Item>
+          <Menu.Item c="var(--usher-bad)" onClick={() => onAsk('remove')}>
+            Remove …
+          </Menu.Item>
+          {administer && (
+            <Menu.Item c="var(--usher-bad)" onClick={() => onAsk('erase')}>
+              Erase personal data …
             </Menu.Item>
-            <Menu.Item c="var(--usher-bad)" onClick={() => onAsk('remove')}>
-              Remove …
-            </Menu.Item>
-            {administer && (
-              <Menu.Item c="var(--usher-bad)" onClick={() => onAsk('erase')}>
-                Erase personal data …
-              </Menu.Item>
-            )}
-          </>
-        )}
-      </Menu.Dropdown>
-    </Menu>
+          )}
+        </>
+      )}
+    </MoreMenu>
   );
 }

@@ -25,7 +25,7 @@ export const refusalColumns: Column<Refusal>[] = [
     cell: ({ license, customer, customer_name, product, plan }) => (
       <Link to="/licenses/$id" params={{ id: license }}>
         {customer_name}: {product} {plan}
-        <Namesake id={customer} name={customer_name} />{' '}
+        <Namesake id={customer} name={customer_name} />
       </Link>
     ),
   },

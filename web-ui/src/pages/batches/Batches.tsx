@@ -1,7 +1,6 @@
 // The batches of keys for resellers and bundles.
 
 import { Button, Menu } from '@mantine/core';
-import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { type Batch, batches } from '../../api/batches';
@@ -9,6 +8,7 @@ import type { Schemas } from '../../api/client';
 import { usePermissions } from '../../auth/login';
 import { dateText } from '../../format/time';
 import { CustomerLink } from '../../ui/CustomerName';
+import { MoreMenu } from '../../ui/MoreMenu';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
 import { type Column, Table } from '../../ui/Table';
@@ -60,18 +60,11 @@ export function Page() {
     label: '',
     align: 'right',
     cell: (batch) => (
-      <Menu>
-        <Menu.Target>
-          <Button variant="default" size="compact-xs" aria-label={`More about ${batch.name}`}>
-            <IconDots size={14} />
-          </Button>
-        </Menu.Target>
-        <Menu.Dropdown>
-          <Menu.Item onClick={() => choose({ batch, action: 'keys' })}>Download keys …</Menu.Item>
-          <Menu.Item onClick={() => choose({ batch, action: 'suspend' })}>Suspend unused keys …</Menu.Item>
-          <Menu.Item onClick={() => choose({ batch, action: 'reinstate' })}>Reinstate …</Menu.Item>
-        </Menu.Dropdown>
-      </Menu>
+      <MoreMenu of="row" label={`More about ${batch.name}`}>
+        <Menu.Item onClick={() => choose({ batch, action: 'keys' })}>Download keys …</Menu.Item>
+        <Menu.Item onClick={() => choose({ batch, action: 'suspend' })}>Suspend unused keys …</Menu.Item>
+        <Menu.Item onClick={() => choose({ batch, action: 'reinstate' })}>Reinstate …</Menu.Item>
+      </MoreMenu>
     ),
   };
   return (

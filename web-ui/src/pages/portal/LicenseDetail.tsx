@@ -1,7 +1,6 @@
 // One of the customer's licenses: seats, users, usage, and a new key.
 
 import { Button, Menu, SegmentedControl, Text } from '@mantine/core';
-import { IconDots } from '@tabler/icons-react';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
 import { useState } from 'react';
@@ -42,6 +41,7 @@ import { Callout } from '../../ui/Callout';
 import { ShortId } from '../../ui/CopyIcon';
 import { FactList } from '../../ui/FactList';
 import { LicenseStatus } from '../../ui/licenseColumns';
+import { MoreMenu } from '../../ui/MoreMenu';
 import { PageLayout, Panel } from '../../ui/PageLayout';
 import { EmptyState, Loading, QueryResult, ResourcePage } from '../../ui/QueryResult';
 import { portalRefusalColumns } from '../../ui/refusalColumns';
@@ -123,21 +123,14 @@ function Shown({ license }: { license: License }) {
                 Add a rule
               </Button>
             )}
-            <Menu>
-              <Menu.Target>
-                <Button variant="default" px={8} aria-label="More">
-                  <IconDots size={16} />
-                </Button>
-              </Menu.Target>
-              <Menu.Dropdown>
-                <Menu.Item data-autofocus onClick={() => open('key')}>
-                  New key …
-                </Menu.Item>
-                {isActivated && !license.trial && license.seats.in_use > 0 && (
-                  <Menu.Item onClick={() => open('return')}>Enter a return code …</Menu.Item>
-                )}
-              </Menu.Dropdown>
-            </Menu>
+            <MoreMenu of="page" label="More">
+              <Menu.Item data-autofocus onClick={() => open('key')}>
+                New key …
+              </Menu.Item>
+              {isActivated && !license.trial && license.seats.in_use > 0 && (
+                <Menu.Item onClick={() => open('return')}>Enter a return code …</Menu.Item>
+              )}
+            </MoreMenu>
           </>
         )
       }

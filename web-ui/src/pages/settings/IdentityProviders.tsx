@@ -1,12 +1,13 @@
 // Identity providers: list, add, edit, remove.
+
 import { Button, Menu, Text } from '@mantine/core';
-import { IconDots } from '@tabler/icons-react';
 import { useQuery } from '@tanstack/react-query';
 import { api } from '../../api/client';
 import { type Person, type Provider, queries } from '../../api/queries';
 import { usePermissions } from '../../auth/login';
 import { affectedByRemoval, KINDS } from '../../format/identityProvider';
 import { IdentityProviderForm } from '../../forms/IdentityProviderForm';
+import { MoreMenu } from '../../ui/MoreMenu';
 import { Panel } from '../../ui/PageLayout';
 import { EmptyState, QueryResult } from '../../ui/QueryResult';
 import { SaveDialog } from '../../ui/SaveDialog';
@@ -81,21 +82,14 @@ export function IdentityProviders() {
 
 function Actions({ provider, onAsk }: { provider: Provider; onAsk: (ask: 'change' | 'remove') => void }) {
   return (
-    <Menu>
-      <Menu.Target>
-        <Button variant="default" size="compact-xs" px={6} aria-label={`More about ${provider.name}`}>
-          <IconDots size={14} />
-        </Button>
-      </Menu.Target>
-      <Menu.Dropdown>
-        <Menu.Item data-autofocus onClick={() => onAsk('change')}>
-          Edit …
-        </Menu.Item>
-        <Menu.Item c="var(--usher-bad)" onClick={() => onAsk('remove')}>
-          Remove …
-        </Menu.Item>
-      </Menu.Dropdown>
-    </Menu>
+    <MoreMenu of="row" label={`More about ${provider.name}`}>
+      <Menu.Item data-autofocus onClick={() => onAsk('change')}>
+        Edit …
+      </Menu.Item>
+      <Menu.Item c="var(--usher-bad)" onClick={() => onAsk('remove')}>
+        Remove …
+      </Menu.Item>
+    </MoreMenu>
   );
 }
 
