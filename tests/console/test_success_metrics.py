@@ -19,11 +19,11 @@ def test_the_overview_shows_success_metrics_and_a_refusal_is_no_failure(cluster,
     tab.check_accessibility()
 
 
-def test_a_stall_of_the_server_does_not_count_as_late_cleanup(server):
-    server.acquire(server.sell("Stall", "Stall Ltd", ttl_seconds=4)["license_key"], "crashed")
-    [node] = server.nodes
+def test_a_stall_of_the_server_does_not_count_as_late_cleanup(empty):
+    empty.acquire(empty.sell("Stall", "Stall Ltd", ttl_seconds=4)["license_key"], "crashed")
+    [node] = empty.nodes
     node.send_signal(signal.SIGSTOP)
     time.sleep(4)
     node.send_signal(signal.SIGCONT)
-    until(lambda: server.must("GET", "/sessions")["items"] == [])
-    assert server.must("GET", "/cluster/service-levels")["silence_max_seconds"] <= 4
+    until(lambda: empty.must("GET", "/sessions")["items"] == [])
+    assert empty.must("GET", "/cluster/service-levels")["silence_max_seconds"] <= 4

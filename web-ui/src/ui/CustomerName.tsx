@@ -15,12 +15,12 @@ export function CustomerName({ id }: { id: string }) {
 
 export function CustomerLink({ id, name }: { id: string; name: string }) {
   return (
-    <>
+    <span>
       <Link to="/customers/$id" params={{ id }}>
         {name}
       </Link>
       <Namesake id={id} name={name} />
-    </>
+    </span>
   );
 }
 

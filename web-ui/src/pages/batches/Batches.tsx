@@ -25,10 +25,10 @@ function Count({ batch, of }: { batch: Batch; of: keyof Schemas['BatchCounts'] }
 function Keys({ batch }: { batch: Batch }) {
   const missing = useQuery(batches.one(batch.name)).data?.preview?.keys.missing;
   return (
-    <>
+    <div>
       {batch.count.toLocaleString('en')}
       {missing && <div className="dim small">{missing.toLocaleString('en')} not downloaded yet</div>}
-    </>
+    </div>
   );
 }
 
