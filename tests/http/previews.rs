@@ -188,6 +188,17 @@ async fn only_later_never_shortens() {
 }
 
 #[tokio::test]
+async fn an_end_shortens_a_term_from_first_use_only_if_it_is_within_the_term() {
+    let mut world = world().await;
+    sell(&mut world, &kinds()[2]).await;
+    let soon = jiff::Timestamp::now() + jiff::SignedDuration::from_hours(48);
+    for (end, is_earlier) in [(json!("2095-01-01"), false), (json!(soon.to_string()[..10]), true)] {
+        let preview = world.preview("extend", json!({"expires_at": end})).await.expect(200);
+        assert_eq!(preview["losses"]["ends_earlier"], is_earlier);
+    }
+}
+
+#[tokio::test]
 async fn a_preview_says_that_a_meter_becomes_empty_and_that_a_loan_continues() {
     let world = world().await;
     spend(&world, 30).await;

@@ -91,12 +91,18 @@ impl World {
         self.server.request(method, &self.path(&rest))
     }
 
-    /// The license, with its meters and the amounts of its units.
+    /// The license, with its meters, the amounts of its units, and its plan's entitlements too.
     pub(crate) async fn whole(&self) -> Value {
         let (mut license, units) = (self.license().await, self.server.get(&self.path("/units")).await);
         let units = units.expect(200)["units"].take();
         let amounts = units.as_array().unwrap()[1..].iter();
         license["units"] = amounts.map(|it| (text(&it["unit"]), it["amount"].clone())).collect();
+        let plan = self
+            .server
+            .get(&format!("/plans/{}", text(&license["plan"]["id"])))
+            .await;
+        let both = [plan.expect(200), license.clone()].map(|it| it["entitlements"].as_object().unwrap().clone());
+        license["entitlements"] = both.into_iter().flatten().collect();
         license["meters"] = self.meters().await;
         for meter in license["meters"].as_array_mut().unwrap() {
             // These follow the present time.
@@ -126,7 +132,16 @@ impl World {
             (&preview.body["before"], before),
             (&preview.body["after"], self.whole().await),
         ] {
-            for member in ["status", "late_seconds", "updates_until", "plan", "customer", "units"] {
+            for member in [
+                "status",
+                "term",
+                "late_seconds",
+                "updates_until",
+                "plan",
+                "customer",
+                "units",
+                "entitlements",
+            ] {
                 assert_eq!(side[member], license[member], "{member} after {case}");
             }
             // What counts from now begins at the time of the call, so only its month is compared.
@@ -257,6 +272,9 @@ async fn a_preview_names_who_loses_access() {
         true
     );
     assert_eq!(losses("extend", json!({"by": "1d"})).await["sentences"], json!([]));
+    world.change("suspend", json!({"reason": "late"})).await.expect(200);
+    let revoked = world.preview("revoke", json!({"reason": "fraud"})).await.expect(200);
+    assert!(text(&revoked["continues"][0]).starts_with("2 live sessions will end"));
 }
 
 #[tokio::test]

@@ -58,3 +58,13 @@ def test_free_license_that_staff_move_to_another_plan_counts_as_sold_by_hand(ven
     usher.must("PATCH", license, {"plan": "home"})
     billing = usher.must("GET", f"{license}/billing")
     assert (billing["source"], billing["can_buy"]) == ("manual", False)
+
+
+def test_buyers_change_is_refused_if_staff_gave_seats_since_its_preview(vendor: Vendor) -> None:
+    sale = vendor.buy(seats=3)
+    preview = sale.post("billing/preview", {"seats": 4}).body
+    vendor.usher.must("PATCH", f"/licenses/{sale.license}", {"seats": 10})
+    change = {"seats": 4, "proration_date": preview["proration_date"]}
+    seen = f'"{preview["license"]["version"]}"'
+    refused = vendor.usher.call("POST", f"/licenses/{sale.license}/billing/change", change, if_match=seen)
+    assert (refused.status, sale.terms()["seats"]["limit"]) == (409, 10)

@@ -208,7 +208,7 @@ type Responses = BTreeMap<String, RefOr<Response>>;
 #[rustfmt::skip]
 const PREVIEWED: &[&str] = &[
     "suspend", "reinstate", "revoke", "extend", "new-period", "undo", "move", "extra-seats", "end-extra-seats",
-    "add-units", "end-addition", "allowance", "top-ups", "remove-top-up", "lower-use",
+    "add-units", "end-addition", "allowance", "top-ups", "remove-top-up", "lower-use", "billing/change",
 ];
 
 fn complete_operation(path: &str, method: &'static str, operation: &mut Operation, shared: &mut Responses) {

@@ -10,7 +10,7 @@ use usher_api::auth::caller::Caller;
 use usher_api::http::extract::{InPath, Json, MaybeJson};
 use usher_api::http::id::{Id, PlanId};
 use usher_api::http::problem::ApiError;
-use usher_api::http::resource::Resource;
+use usher_api::http::resource::{Resource, SeenVersion};
 use usher_api::http::text::Handle;
 use usher_api::time_zone;
 use usher_licenses::catalogue::archive::is_archived;
@@ -382,6 +382,7 @@ pub(crate) struct SubscriptionChanged {
 pub(crate) async fn change_subscription(
     State(api): State<BillingApi>,
     caller: Caller,
+    seen: SeenVersion,
     InPath(text): InPath,
     request: Json<SubscriptionChange>,
 ) -> Result<Resource<SubscriptionChanged>, ApiError> {
@@ -398,9 +399,13 @@ pub(crate) async fn change_subscription(
         .cluster()
         .ledger(|ledger| Target::of(ledger, &call.caller, record, price.as_deref(), seats))?;
     target.check_date(record, proration_date, api.unix_ms() / 1_000)?;
-    if !target.is_applied(record) && waits.is_some_and(|waits| waits != target.waits.is_some()) {
+    let version = api
+        .cluster()
+        .ledger(|ledger| Some(ledger.license(call.license)?.version));
+    let is_outdated = seen.or(None).is_some_and(|seen| Some(seen) != version);
+    if !target.is_applied(record) && (is_outdated || waits.is_some_and(|waits| waits != target.waits.is_some())) {
         return Err(conflict(
-            "The seats or the allowance in use have changed. Preview the change again.",
+            "The license, or the seats or the allowance in use, have changed. Preview the change again.",
         ));
     }
     // Its payment would replace the reduction.

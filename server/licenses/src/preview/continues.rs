@@ -1,12 +1,15 @@
 //! What continues after a change that takes something away, and until when.
 
+use ledger::Ledger;
 use ledger::activation::OVER_SEATS_FOR;
 use ledger::time::At;
 use usher_api::counting::LicenseKind;
+use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::plural::count;
 use usher_api::time_zone::{self, day};
 
-use super::losses::{Losses, Side};
+use super::losses::{Losses, Side, works};
+use crate::catalogue::license_status::Status;
 
 pub(super) fn continues(old: Side<'_>, new: Side<'_>, losses: &Losses) -> Vec<String> {
     let is_moved = old.license.customer != new.license.customer;
@@ -16,7 +19,7 @@ pub(super) fn continues(old: Side<'_>, new: Side<'_>, losses: &Losses) -> Vec<St
     let at_site = (old.ledger.is_at_site(old.license.id))
         .then(|| "The site keeps what it has until it installs its next grant, or its present one ends.".to_owned());
     let all = [
-        sessions(old, losses),
+        sessions(old, works(Status::of(new.ledger, new.license))),
         loans(old),
         permits(old),
         over_seats(new, losses),
@@ -25,52 +28,54 @@ pub(super) fn continues(old: Side<'_>, new: Side<'_>, losses: &Losses) -> Vec<St
     all.into_iter().flatten().collect()
 }
 
-fn sessions(Side { ledger, license }: Side<'_>, losses: &Losses) -> Option<String> {
+fn sessions(Side { ledger, license }: Side<'_>, will_work: bool) -> Option<String> {
     let loans = u32::try_from(ledger.loan_count(license.id)).ok()?;
     let live = ledger.seats_of(license)?.sessions.saturating_sub(loans);
     let sessions = count(live, "live session");
     (live > 0).then(|| {
-        if losses.stops_working {
+        if will_work {
+            format!("{sessions} will continue, and get the new terms with the next heartbeat.")
+        } else {
             format!(
                 "{sessions} will end with the next heartbeat. Without a connection, the plan's offline time applies."
             )
-        } else {
-            format!("{sessions} will continue, and get the new terms with the next heartbeat.")
         }
     })
 }
 
-fn loans(side: Side<'_>) -> Option<String> {
-    let loans = side.ledger.loans_of(side.license.id, None);
-    let ends = loans.filter_map(|loan| Some(side.ledger.session(loan.session)?.grace_until));
-    let (loans, until) = running(side, ends)?;
-    let seats = count(loans, "borrowed seat");
+fn loans(Side { ledger, license }: Side<'_>) -> Option<String> {
+    let loans = ledger.loans_of(license.id, None);
+    let ends = loans.filter_map(|loan| Some(ledger.session(loan.session)?.grace_until));
+    let ends: Vec<_> = ends.filter(|end| *end > ledger.at()).collect();
+    let (seats, until) = (
+        count(ends.len().try_into().ok()?, "borrowed seat"),
+        until(ledger, *ends.iter().max()?),
+    );
     Some(format!("{seats} will keep the old terms {until}."))
 }
 
-fn permits(side: Side<'_>) -> Option<String> {
-    // A trial can remember millions of computers.
-    let is_counted = LicenseKind::of_seats(side.ledger, side.license.plan) == LicenseKind::Activation;
-    let activations = side
-        .ledger
-        .activations_of(side.license.id, None)
-        .take_while(|_| is_counted);
-    let (computers, until) = running(side, activations.map(|it| it.permit_until))?;
-    let computers = count(computers, "activated computer");
+fn permits(Side { ledger, license }: Side<'_>) -> Option<String> {
+    let terms = ledger.activation_terms(license.plan).filter(|it| it.trial.is_none())?;
+    let computers = ledger.seats_in_use(license.id);
+    let read = ledger.activations_of(license.id, None).take(ROWS_PER_LOCK);
+    // One of those that are not read may have checked just now.
+    let unread =
+        (computers as usize > ROWS_PER_LOCK).then(|| terms.offline_for.map_or(At::MAX, |it| ledger.at().after(it)));
+    let last = read.map(|it| it.permit_until).chain(unread).max();
+    let (computers, until) = (
+        count(computers, "activated computer"),
+        until(ledger, last.filter(|end| *end > ledger.at())?),
+    );
     Some(format!(
         "{computers} will get the change with the next check. Without a connection, the old terms apply {until}."
     ))
 }
 
-/// How many of these ends are in the future, and the last of them in words.
-fn running(Side { ledger, .. }: Side<'_>, ends: impl Iterator<Item = At>) -> Option<(u32, String)> {
-    let ends = ends.filter(|end| *end > ledger.at());
-    let (number, last) = ends.fold((0, None), |(number, last), end| (number + 1, last.max(Some(end))));
-    let until = match last? {
+fn until(ledger: &Ledger, end: At) -> String {
+    match end {
         At::MAX => "forever".to_owned(),
-        last => format!("until {} at the latest", day(last, &time_zone::of(ledger))),
-    };
-    Some((number, until))
+        end => format!("until {} at the latest", day(end, &time_zone::of(ledger))),
+    }
 }
 
 fn over_seats(Side { ledger, license }: Side<'_>, losses: &Losses) -> Option<String> {

@@ -66,13 +66,16 @@ pub struct PreviewedLicense {
 
 impl PreviewedLicense {
     /// A copy has no customers, so they are read from `whole`.
-    fn of(Side { ledger, license }: Side<'_>, whole: &Ledger) -> Option<Self> {
+    fn of(Side { ledger, license }: Side<'_>, whole: &Ledger, caller: &Caller) -> Option<Self> {
         let id = license.id;
         let balances = ledger.meters_of(id).filter_map(|(name, _)| ledger.balance(id, name));
         let units = ledger.amounts(id).filter(|(it, _)| matches!(it, Counter::Unit(_)));
         Some(Self {
             status: Status::of(ledger, license),
-            suspensions: Suspension::all(ledger, license),
+            suspensions: match caller.customer() {
+                Some(_) => Suspension::active(ledger, license),
+                None => Suspension::all(ledger, license),
+            },
             customer: Licensee::of(whole.customer(license.customer)?),
             expires_at: license.expires_at.map(Timestamp),
             dates: FurtherDates::of(ledger, license),
@@ -109,12 +112,12 @@ impl LicensePreview {
             Some(_) => "Your license".to_owned(),
             None => subject(old)?,
         };
-        let losses = Losses::between(old, new)?.about(subject);
+        let losses = Losses::between(old, new, true)?.about(subject);
         let notes = [sellers_note(api, old, new), period_note(old, new)];
         Some(Self {
             version: old.license.version,
-            before: PreviewedLicense::of(old, old.ledger)?,
-            after: PreviewedLicense::of(new, old.ledger)?,
+            before: PreviewedLicense::of(old, old.ledger, caller)?,
+            after: PreviewedLicense::of(new, old.ledger, caller)?,
             continues: continues(old, new, &losses),
             losses,
             notes: notes.into_iter().flatten().map(str::to_owned).collect(),

@@ -77,11 +77,11 @@ impl<'a> Side<'a> {
 
 impl Losses {
     /// `new` is in a copy from [`Ledger::after_change`], so what is in use is read from `old`. The sentences lack their
-    /// subject until [`Self::about`] is called.
-    pub(super) fn between(old: Side<'_>, new: Side<'_>) -> Option<Self> {
+    /// subject until [`Self::about`] is called. Naming the holders of seats reads many sessions.
+    pub(super) fn between(old: Side<'_>, new: Side<'_>, names_holders: bool) -> Option<Self> {
         let mut losses = Self::default();
         losses.compare_time(old, new);
-        losses.compare_seats(old, new)?;
+        losses.compare_seats(old, new, names_holders)?;
         losses.compare_needs(old, new)?;
         losses.compare_entitlements(old, new)?;
         losses.compare_amounts(old, new);
@@ -104,7 +104,6 @@ impl Losses {
 
     fn compare_time(&mut self, old: Side<'_>, new: Side<'_>) {
         let [was, is] = [old, new].map(|it| Status::of(it.ledger, it.license));
-        let works = |status| matches!(status, Status::Active | Status::NotStarted);
         self.stops_working = works(was) && !works(is);
         let is_at_site = old.ledger.is_at_site(old.license.id);
         let when = if is_at_site { " with its site's next grant" } else { "" };
@@ -114,12 +113,14 @@ impl Losses {
             Status::Expired if works(was) => self.add(format!("stops working{when}")),
             _ => {}
         }
-        if let Some(end) = earlier(sold_end(old.ledger, old.license), sold_end(new.ledger, new.license)) {
+        let [had, has] = [old, new].map(|it| it.ledger.dates(it.license.id));
+        // A term that waits for the first use ends no earlier than if it began now.
+        let old_end = sold_end(old.ledger, old.license).or_else(|| Some(old.ledger.at().after(had.term?.length)));
+        if let Some(end) = earlier(old_end, sold_end(new.ledger, new.license)) {
             self.ends_earlier = true;
             let end = day(end, &time_zone::of(old.ledger));
             self.add(format!("ends earlier than it would have, on {end}"));
         }
-        let [had, has] = [old, new].map(|it| it.ledger.dates(it.license.id));
         if has.late < had.late {
             self.add("works for a shorter time after its end");
         }
@@ -129,7 +130,7 @@ impl Losses {
         }
     }
 
-    fn compare_seats(&mut self, old: Side<'_>, new: Side<'_>) -> Option<()> {
+    fn compare_seats(&mut self, old: Side<'_>, new: Side<'_>, names_holders: bool) -> Option<()> {
         let (ledger, id) = (old.ledger, old.license.id);
         let (had, has) = (ledger.seat_limit(old.license)?, new.ledger.seat_limit(new.license)?);
         let [was, is] = [old, new].map(|it| LicenseKind::of_seats(it.ledger, it.license.plan));
@@ -153,7 +154,10 @@ impl Losses {
                 format!("loses its activations: {in_use}. Applications that have not kept the key ask for it again")
             });
         } else if limit < limit_before && in_use > limit {
-            (self.seats_over, self.holders) = (in_use - limit, holders(ledger, id));
+            self.seats_over = in_use - limit;
+            if names_holders {
+                self.holders = holders(ledger, id);
+            }
             let named = (!self.holders.is_empty()).then(|| format!(". They belong to {}", listed(&self.holders)));
             let (counted, named) = (
                 if is.has_sessions() { "seats" } else { "computers" },
@@ -289,6 +293,10 @@ impl Reduction {
 pub(super) fn entitlements_of(ledger: &Ledger, license: &License) -> Option<Entitlements> {
     let plan = ledger.plan(license.plan)?;
     Some(merged(&plan.terms.entitlements, &license.entitlements))
+}
+
+pub(super) const fn works(status: Status) -> bool {
+    matches!(status, Status::Active | Status::NotStarted)
 }
 
 /// Whether a plan refuses an acquire that names no units.

@@ -99,7 +99,8 @@ impl Comparison {
     }
 
     fn compare(&mut self, old: Side<'_>, new: Side<'_>) -> Option<()> {
-        let (preview, losses) = (&mut self.preview, Losses::between(old, new)?);
+        let (needs_example, preview) = (self.preview.examples.len() < EXAMPLES_MAX, &mut self.preview);
+        let losses = Losses::between(old, new, needs_example)?;
         preview.licenses += 1;
         preview.sessions += old.ledger.seats_of(old.license)?.sessions;
         for effect in Effect::all(old, new, &losses)? {
@@ -108,7 +109,7 @@ impl Comparison {
         }
         if !losses.sentences.is_empty() {
             preview.losing += 1;
-            if preview.examples.len() < EXAMPLES_MAX {
+            if needs_example {
                 preview.examples.push(LosingLicense {
                     license_id: Id(old.license.id),
                     sentences: losses.about(subject(old)?).sentences,
