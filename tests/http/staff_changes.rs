@@ -251,7 +251,7 @@ async fn a_preview_names_who_loses_access() {
         json!([
             "The license of Acme for coditect:pro (2 of 5 seats) goes from 5 seats to 1.",
             "It has more seats in use than the new limit of 1: 2. They belong to ann-laptop, ben-laptop.",
-            "It loses these entitlements, or a part of them: export.",
+            "It loses these features, or a part of them: export.",
             "It can no longer spend pages, not even from top-ups.",
         ])
     );
@@ -259,7 +259,7 @@ async fn a_preview_names_who_loses_access() {
     assert_eq!(
         continues,
         json!([
-            "2 live sessions will continue, and get the new terms with the next heartbeat.",
+            "2 running applications will continue, and get the new terms at the next contact with the server.",
             "Nobody is stopped, but nobody new gets a seat until enough are released.",
         ])
     );
@@ -274,7 +274,7 @@ async fn a_preview_names_who_loses_access() {
     assert_eq!(losses("extend", json!({"by": "1d"})).await["sentences"], json!([]));
     world.change("suspend", json!({"reason": "late"})).await.expect(200);
     let revoked = world.preview("revoke", json!({"reason": "fraud"})).await.expect(200);
-    assert!(text(&revoked["continues"][0]).starts_with("2 live sessions will end"));
+    assert!(text(&revoked["continues"][0]).starts_with("2 running applications will stop"));
 }
 
 #[tokio::test]

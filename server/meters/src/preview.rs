@@ -11,6 +11,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::only_change;
 use usher_licenses::licenses::view::named;
 use usher_licenses::preview::license::LicensePreview;
+use usher_licenses::preview::losses::Detail;
 use utoipa::ToSchema;
 
 use crate::changes::{LoweredUse, NewAllowance, NewTopUp, RemovedTopUp};
@@ -48,5 +49,5 @@ pub(crate) async fn preview_meter_change(
         ]
     });
     let command = Command::ChangeMeter(Box::new(only_change(changes, "allowance")??));
-    LicensePreview::of(&api, &caller, license, &command).map(Answer)
+    LicensePreview::of(&api, &caller, license, &command, Detail::All).map(Answer)
 }

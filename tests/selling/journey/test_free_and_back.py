@@ -135,9 +135,9 @@ def test_a_buyer_goes_from_a_trial_to_free_to_pro_and_back_with_one_key(shop: Sh
     tab.inspect("phone-free-again")
     runs_as("free", 1)
     records = shop.usher.must("GET", f"/audit?about={shop.license()['id']}&command=update_license")["items"]
-    # The trial's end and the reduction follow from the time, and the purchase between them from Stripe.
+    # The trial's end follows from the time, and the purchase after it from Stripe.
     actors = [record.get("actor_name") for record in records if record.get("changes")]
-    assert actors[:3] == [None, "Stripe", None], records
+    assert actors[:2] == [None, "Stripe"], records
 
     tab.press("Buy again")
     tab.press("Continue to payment")

@@ -45,12 +45,17 @@ export function ChangeForm({ license, subscription, onClose }: Props) {
   const preview = useQuery({ ...billing.preview(license.id, change), enabled: isChange && settled === values });
   const shown = isChange ? preview.data : undefined;
   const save = useSave({
-    send: (body: typeof change & { proration_date: number; waits: boolean }, header) =>
-      api.POST('/api/v1/licenses/{id}/billing/change', { params: { path: { id: license.id }, header }, body }),
+    send: ({ version, ...body }: typeof change & { proration_date: number; waits: boolean; version: number }, key) =>
+      api.POST('/api/v1/licenses/{id}/billing/change', {
+        params: { path: { id: license.id }, header: { ...key, 'If-Match': `"${version}"` } },
+        body,
+      }),
     onDone: ({ applied }) => applied && onClose(),
   });
   // A rejected change can mean that the preview is out of date, so fetch it again.
   const onError = ({ isTemporary }: Problem) => isTemporary || preview.refetch();
+  const confirm = ({ proration_date, waits, license: { version } }: Preview) =>
+    save.mutate({ ...change, proration_date, waits: Boolean(waits), version }, { onError });
   return (
     <FormDialog
       title={subscription.price?.whole_plan ? 'Change plan' : 'Change seats or plan'}
@@ -59,10 +64,7 @@ export function ChangeForm({ license, subscription, onClose }: Props) {
       waits={!shown}
       error={save.error}
       note={save.data?.applied === false ? <NotPaid url={save.data.payment_url} /> : undefined}
-      onSubmit={() =>
-        shown &&
-        save.mutate({ ...change, proration_date: shown.proration_date, waits: Boolean(shown.waits) }, { onError })
-      }
+      onSubmit={() => shown && confirm(shown)}
       onClose={onClose}
     >
       {!isWhole && (
@@ -120,23 +122,9 @@ function Cost({ preview, hasComputers }: { preview: Preview; hasComputers: boole
         {!waits && 'The change applies at once. '}Renewals cost {money(preview.recurring_amount, currency)}{' '}
         {perPeriod(preview.price)}, before taxes and discounts.
       </Text>
-      <ChangePreview preview={forBuyer(preview)} hasComputers={hasComputers} isForBuyer />
+      <ChangePreview preview={preview.license} hasComputers={hasComputers} isForBuyer />
     </>
   );
-}
-
-/**
- * Leaves out what buyers do not know, such as heartbeats. The server previews a change that waits as if it applied now,
- * but the meters have another period by then.
- */
-function forBuyer({ license, waits }: Preview): Preview['license'] {
-  if (!waits) return { ...license, continues: license.continues.filter((text) => !text.includes('heartbeat')) };
-  const sentences = license.losses.sentences.filter((text) => !/ left\b/.test(text));
-  const [before, after] = [
-    { ...license.before, meters: [] },
-    { ...license.after, meters: [] },
-  ];
-  return { ...license, before, after, losses: { ...license.losses, sentences }, continues: [] };
 }
 
 function NotPaid({ url }: { url?: string | null }) {

@@ -89,5 +89,5 @@ export function BulkLicenseDialog<Answer>(
 
 const failureText = (error: Error) =>
   error instanceof Problem && error.isTemporary
-    ? `The result is unknown. ${error.message} Trying again is safe: the change is applied only once.`
+    ? `The result is unknown. ${error.message} Trying again within ten minutes is safe.`
     : `Nothing was saved. ${error.message}`;

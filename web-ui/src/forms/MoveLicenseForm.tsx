@@ -43,7 +43,7 @@ export function MoveLicenseForm({ license, onClose }: { license: License; onClos
       </Text>
       <Checkbox
         label="Let the holder of the key redeem it"
-        description="Use this to undo a redemption: move the license back to its reseller."
+        description="For moving it back to its reseller. Anyone with the key can then take it, and the customer's people do not see it."
         {...form.getInputProps('redeemable', { type: 'checkbox' })}
       />
       {license.rules ? (

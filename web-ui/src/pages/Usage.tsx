@@ -199,7 +199,8 @@ function Missing({ peaks, asked }: { peaks: Peaks; asked: string }) {
 function Further({ of, asked }: { of: License; asked: StatisticParameters }) {
   const license = of.id;
   const isNamed = of.plan.holder === 'named_user';
-  const canRunOut = !isNamed && !isUnlimited(of.seats.limit);
+  // Only a site itself knows when it refused a seat.
+  const canRunOut = !isNamed && !of.at_site && !isUnlimited(of.seats.limit);
   return (
     <>
       {isNamed ? <Assignments license={of} from={asked.from} /> : <IdleSeats license={license} asked={asked} />}

@@ -32,7 +32,7 @@ export function ChangeDialog<K extends Kind>(props: Props<K>) {
   const error = useFieldErrors(form, refusal ?? saveError, props.fields ?? {}, !refusal);
   const submit = () => {
     if (form?.validate().hasErrors) return;
-    if (change) state.save();
+    if (change) void state.save();
     else onClose();
   };
   return (
@@ -56,7 +56,7 @@ export function ChangeDialog<K extends Kind>(props: Props<K>) {
       )}
       {preview && <ChangePreview preview={preview} hasComputers={countsComputers(props.license)} />}
       {saveError?.isTemporary && (
-        <Callout>The change may have been saved. Saving again is safe: it is applied only once.</Callout>
+        <Callout>The change may have been saved. Saving again within ten minutes applies it only once.</Callout>
       )}
     </FormDialog>
   );

@@ -1,10 +1,11 @@
 // Previews a change of a license while it is typed, and saves exactly what was previewed.
 import { useDebouncedValue } from '@mantine/hooks';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
 import type { Problem } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
-import { type Answers, type Bodies, type Header, type Kind, previewQuery, type Reply, sendPreviewed } from './changes';
+import { type Answers, type Bodies, essence, type Header, type Kind, previewQuery, type Reply, sendPreviewed } from './changes';
 
 export interface LicenseChange<K extends Kind> {
   license: Pick<License, 'id'> & Partial<Pick<License, 'seat'>>;
@@ -46,9 +47,16 @@ export function useLicenseChange<K extends Kind>(options: LicenseChange<K>) {
   const refusal = previewed && isSettled ? query.error : null;
   const preview = previewed && !query.error ? query.data : undefined;
   const isCurrent = isSettled && !query.isFetching;
-  const isConflict = save.error?.code === 'CONFLICT';
-  // With the same version, a conflict means that the license's state does not allow the change.
-  const isOutdated = isConflict && preview !== undefined && preview.version !== save.variables?.version;
+  const [read, setRead] = useState<{ change: string; essence: string }>();
+  // With the same preview, a conflict means that the license's state does not allow the change.
+  const isOutdated = preview !== undefined && read?.change === (JSON.stringify(change) ?? '') && read.essence !== essence(preview);
+  const confirm = async () => {
+    if (!change || !preview || !isCurrent) return;
+    setRead({ change: JSON.stringify(change), essence: essence(preview) });
+    // After a lost answer, the same request must be sent again.
+    const { data = preview, error } = save.error?.isTemporary ? query : await query.refetch();
+    if (!error && essence(data) === essence(preview)) save.mutate({ change, version: preview.version }, { onError });
+  };
   const isAboutInput = JSON.stringify(save.variables?.change) === JSON.stringify(change);
   return {
     preview,
@@ -59,6 +67,6 @@ export function useLicenseChange<K extends Kind>(options: LicenseChange<K>) {
     isOutdated,
     isSaving: save.isPending || save.isSuccess,
     saveError: isAboutInput && !isOutdated && isCurrent ? save.error : null,
-    save: () => change && preview && isCurrent && save.mutate({ change, version: preview.version }, { onError }),
+    save: confirm,
   };
 }

@@ -251,7 +251,7 @@ pub(crate) struct ChangePreview {
     /// Send this with the change, within an hour, to get this price. A change to a shorter interval is priced when it is made.
     proration_date: u64,
     lines: Vec<InvoiceLine>,
-    /// The license before and after the change. Its end is not previewed.
+    /// The license before and after the change. Its end is not previewed, nor the meters of a change that waits.
     license: LicensePreview,
     losses: ChangeLosses,
     /// The meters that the license has before or after the change.
@@ -322,7 +322,13 @@ pub(crate) async fn preview_subscription_change(
     });
     let (plan, own_seats) = target.given;
     let adds_seats = target.seats > record.standing.seats;
-    let (after, losses) = losses::preview((&api, &caller), license, target.given, adds_seats)?;
+    let (after, losses) = losses::preview(
+        (&api, &caller),
+        license,
+        target.given,
+        adds_seats,
+        target.waits.is_some(),
+    )?;
     let meters = (api.cluster()).ledger(|ledger| used_allowance::changes(ledger, license, plan, own_seats));
     Ok(Resource::plain(ChangePreview {
         license: after,

@@ -8,6 +8,7 @@ use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::problem::ApiError;
 use usher_licenses::preview::license::LicensePreview;
+use usher_licenses::preview::losses::Detail;
 use utoipa::ToSchema;
 
 use crate::terms::seats_of;
@@ -37,13 +38,15 @@ pub(super) fn preview(
     id: LicenseId,
     (plan, seats): (PlanId, Option<u32>),
     adds_seats: bool,
+    waits: bool,
 ) -> Result<(LicensePreview, ChangeLosses), ApiError> {
     let update = UpdateLicense {
         plan: Some(plan),
         seats: Some(seats),
         ..UpdateLicense::unchanged(id, None)
     };
-    let mut preview = LicensePreview::of(api, caller, id, &Command::UpdateLicense(update))?;
+    let detail = if waits { Detail::Later } else { Detail::All };
+    let mut preview = LicensePreview::of(api, caller, id, &Command::UpdateLicense(update), detail)?;
     let (seats_before, seats_in_use) = api.cluster().ledger(|ledger| {
         let seats = ledger.license(id).map_or(0, |it| seats_of(ledger, it));
         (seats, ledger.seats_in_use(id))

@@ -13,6 +13,7 @@ use usher_api::http::request_body::{Nothing, ReasonRequest, only_change};
 use utoipa::ToSchema;
 
 use super::license::LicensePreview;
+use super::losses::Detail;
 use crate::licenses::change::{ExpectedVersion, LicenseChange};
 use crate::licenses::extend::Extension;
 use crate::licenses::move_license::LicenseMove;
@@ -80,5 +81,5 @@ pub(crate) async fn preview_license_change(
 ) -> Result<Answer<LicensePreview>, ApiError> {
     let id = named(&api, &caller, &text).await?;
     let command = request.value.command(&api, id)?;
-    LicensePreview::of(&api, &caller, id, &command).map(Answer)
+    LicensePreview::of(&api, &caller, id, &command, Detail::All).map(Answer)
 }

@@ -31,14 +31,12 @@ pub(super) fn continues(old: Side<'_>, new: Side<'_>, losses: &Losses) -> Vec<St
 fn sessions(Side { ledger, license }: Side<'_>, will_work: bool) -> Option<String> {
     let loans = u32::try_from(ledger.loan_count(license.id)).ok()?;
     let live = ledger.seats_of(license)?.sessions.saturating_sub(loans);
-    let sessions = count(live, "live session");
+    let sessions = count(live, "running application");
     (live > 0).then(|| {
         if will_work {
-            format!("{sessions} will continue, and get the new terms with the next heartbeat.")
+            format!("{sessions} will continue, and get the new terms at the next contact with the server.")
         } else {
-            format!(
-                "{sessions} will end with the next heartbeat. Without a connection, the plan's offline time applies."
-            )
+            format!("{sessions} will stop at the next contact with the server, or when the offline time ends.")
         }
     })
 }

@@ -22,7 +22,7 @@ use usher_api::license_billing::BillingState;
 use utoipa::ToSchema;
 
 use super::continues::continues;
-use super::losses::{Losses, Side, entitlements_of, subject};
+use super::losses::{Detail, Losses, Side, entitlements_of, subject};
 use crate::catalogue::entitlements::EntitlementsBody;
 use crate::catalogue::license_status::Status;
 use crate::licenses::dates::FurtherDates;
@@ -91,7 +91,7 @@ impl PreviewedLicense {
 
 impl LicensePreview {
     /// Applies a command to a copy of the license, as if `caller` had proposed it.
-    pub fn of(api: &Api, caller: &Caller, id: LicenseId, command: &Command) -> Result<Self, ApiError> {
+    pub fn of(api: &Api, caller: &Caller, id: LicenseId, command: &Command, detail: Detail) -> Result<Self, ApiError> {
         let actor = caller.who().actor();
         api.cluster().ledger(|ledger| {
             if !ledger.supports(command.needs()) {
@@ -102,26 +102,31 @@ impl LicensePreview {
             let prepared = first.map(|first| ledger.after_change(actor, id, &first)).transpose()?;
             let after = (prepared.as_deref().unwrap_or(ledger)).after_change(actor, id, command)?;
             let sides = Side::of(ledger, id).zip(Side::of(&after, id));
-            let preview = sides.and_then(|(old, new)| Self::between(api, caller, old, new));
+            let preview = sides.and_then(|(old, new)| Self::between(api, caller, (old, new), detail));
             preview.ok_or_else(|| not_found(Kind::License))
         })
     }
 
-    fn between(api: &Api, caller: &Caller, old: Side<'_>, new: Side<'_>) -> Option<Self> {
+    fn between(api: &Api, caller: &Caller, (old, new): (Side<'_>, Side<'_>), detail: Detail) -> Option<Self> {
         let subject = match caller.customer() {
             Some(_) => "Your license".to_owned(),
             None => subject(old)?,
         };
-        let losses = Losses::between(old, new, true)?.about(subject);
+        let losses = Losses::between(old, new, detail)?.about(subject);
         let notes = [sellers_note(api, old, new), period_note(old, new)];
-        Some(Self {
+        let mut preview = Self {
             version: old.license.version,
             before: PreviewedLicense::of(old, old.ledger, caller)?,
             after: PreviewedLicense::of(new, old.ledger, caller)?,
             continues: continues(old, new, &losses),
             losses,
             notes: notes.into_iter().flatten().map(str::to_owned).collect(),
-        })
+        };
+        if detail == Detail::Later {
+            (preview.before.meters, preview.after.meters) = (Vec::new(), Vec::new());
+            (preview.continues, preview.notes) = (Vec::new(), Vec::new());
+        }
+        Some(preview)
     }
 }
 

@@ -62,6 +62,16 @@ pub struct Reduction {
     pub after: u64,
 }
 
+/// How much of a comparison is wanted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Detail {
+    All,
+    /// Without the holders of seats, which take many reads.
+    Unnamed,
+    /// For a change that waits: without what the meters have left, because they have another period by then.
+    Later,
+}
+
 /// A license in one of the two ledgers.
 #[derive(Clone, Copy)]
 pub(super) struct Side<'a> {
@@ -77,14 +87,14 @@ impl<'a> Side<'a> {
 
 impl Losses {
     /// `new` is in a copy from [`Ledger::after_change`], so what is in use is read from `old`. The sentences lack their
-    /// subject until [`Self::about`] is called. Naming the holders of seats reads many sessions.
-    pub(super) fn between(old: Side<'_>, new: Side<'_>, names_holders: bool) -> Option<Self> {
+    /// subject until [`Self::about`] is called.
+    pub(super) fn between(old: Side<'_>, new: Side<'_>, detail: Detail) -> Option<Self> {
         let mut losses = Self::default();
         losses.compare_time(old, new);
-        losses.compare_seats(old, new, names_holders)?;
+        losses.compare_seats(old, new, detail)?;
         losses.compare_needs(old, new)?;
         losses.compare_entitlements(old, new)?;
-        losses.compare_amounts(old, new);
+        losses.compare_amounts(old, new, detail);
         losses.compare_owner(old, new)?;
         Some(losses)
     }
@@ -130,7 +140,7 @@ impl Losses {
         }
     }
 
-    fn compare_seats(&mut self, old: Side<'_>, new: Side<'_>, names_holders: bool) -> Option<()> {
+    fn compare_seats(&mut self, old: Side<'_>, new: Side<'_>, detail: Detail) -> Option<()> {
         let (ledger, id) = (old.ledger, old.license.id);
         let (had, has) = (ledger.seat_limit(old.license)?, new.ledger.seat_limit(new.license)?);
         let [was, is] = [old, new].map(|it| LicenseKind::of_seats(it.ledger, it.license.plan));
@@ -155,7 +165,7 @@ impl Losses {
             });
         } else if limit < limit_before && in_use > limit {
             self.seats_over = in_use - limit;
-            if names_holders {
+            if detail != Detail::Unnamed {
                 self.holders = holders(ledger, id);
             }
             let named = (!self.holders.is_empty()).then(|| format!(". They belong to {}", listed(&self.holders)));
@@ -205,7 +215,7 @@ impl Losses {
         }
         if !self.entitlements.is_empty() {
             let names = listed(&self.entitlements);
-            self.add(format!("loses these entitlements, or a part of them: {names}"));
+            self.add(format!("loses these features, or a part of them: {names}"));
         }
         if !admitted.is_empty() {
             let names = listed(&admitted);
@@ -216,7 +226,7 @@ impl Losses {
         Some(())
     }
 
-    fn compare_amounts(&mut self, old: Side<'_>, new: Side<'_>) {
+    fn compare_amounts(&mut self, old: Side<'_>, new: Side<'_>, detail: Detail) {
         let id = old.license.id;
         for (counter, had) in old.ledger.amounts(id) {
             if let Counter::Unit(name) = &counter {
@@ -237,12 +247,13 @@ impl Losses {
             };
             let reduction = Reduction::of(name, had.allowance, has.allowance);
             sentences.extend(reduction.as_ref().map(Reduction::sentence));
-            if has.left == Some(0) && had.left != Some(0) {
+            let left = Reduction::of(name, had.left, has.left).filter(|_| detail != Detail::Later);
+            if left.as_ref().is_some_and(|it| it.after == 0) {
                 let zone = time_zone::of(old.ledger);
                 let until = has.until.map_or_default(|end| format!(" until {}", day(end, &zone)));
                 self.used_up.push(name.to_string());
                 sentences.push(format!("has no {name} left{until}"));
-            } else if let Some(left) = Reduction::of(name, had.left, has.left).filter(|_| reduction.is_none()) {
+            } else if let Some(left) = left.filter(|_| reduction.is_none()) {
                 sentences.push(goes_from(left.before, &format!("{name} left"), left.after));
             }
             self.meters.extend(reduction);

@@ -21,7 +21,7 @@ use usher_api::http::rejection::not_found;
 use usher_api::{Api, FieldError};
 use utoipa::ToSchema;
 
-use super::losses::{Losses, Side, subject};
+use super::losses::{Detail, Losses, Side, subject};
 use super::plan_effects::{Effect, of_terms};
 use crate::catalogue::plan_conflicts::Given;
 use crate::catalogue::plan_lookup::named;
@@ -100,7 +100,7 @@ impl Comparison {
 
     fn compare(&mut self, old: Side<'_>, new: Side<'_>) -> Option<()> {
         let (needs_example, preview) = (self.preview.examples.len() < EXAMPLES_MAX, &mut self.preview);
-        let losses = Losses::between(old, new, needs_example)?;
+        let losses = Losses::between(old, new, if needs_example { Detail::All } else { Detail::Unnamed })?;
         preview.licenses += 1;
         preview.sessions += old.ledger.seats_of(old.license)?.sessions;
         for effect in Effect::all(old, new, &losses)? {
