@@ -29,6 +29,12 @@ def test_a_change_is_previewed_and_applied_once_to_the_previewed_version(server,
     tab.sees(re.compile(r"no pages left until \d+ \w+ \d{4}"))
     tab.inspect("preview-plan")
 
+    # A change of a meter leaves the license's version as it is.
+    server.must("POST", f"{path}/allowance", {"meter": "pages", "allowance": 5_000})
+    tab.press("Save")
+    tab.sees("has changed in the meantime")
+    shows(tab, "pages: allowance 5,000 100")
+
     # A colleague's change stops the saving, and is kept afterwards.
     server.must("PATCH", path, {"seats": 7})
     tab.press("Save")

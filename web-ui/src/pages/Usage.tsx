@@ -199,8 +199,7 @@ function Missing({ peaks, asked }: { peaks: Peaks; asked: string }) {
 function Further({ of, asked }: { of: License; asked: StatisticParameters }) {
   const license = of.id;
   const isNamed = of.plan.holder === 'named_user';
-  // Only a site itself knows when it refused a seat.
-  const canRunOut = !isNamed && !of.at_site && !isUnlimited(of.seats.limit);
+  const canRunOut = !isNamed && !isUnlimited(of.seats.limit);
   return (
     <>
       {isNamed ? <Assignments license={of} from={asked.from} /> : <IdleSeats license={license} asked={asked} />}
@@ -212,7 +211,8 @@ function Further({ of, asked }: { of: License; asked: StatisticParameters }) {
         <Panel>
           <Durations license={license} asked={asked} />
         </Panel>
-        {canRunOut && (
+        {/* Only a site itself knows when it refused a seat. */}
+        {canRunOut && !of.at_site && (
           <Panel>
             <MoreSeats license={license} asked={asked} />
           </Panel>

@@ -52,8 +52,20 @@ export function sendPreviewed<K extends Kind>(
 }
 
 /** What must stay the same until saving. Changes of meters and of the plan leave the license's version as it is. */
-export const essence = ({ version, after: { seats, entitlements, units, meters }, losses }: Schemas['LicensePreview']) =>
-  JSON.stringify([version, seats, entitlements, units, meters.map((it) => it.allowance), losses.meters, losses.used_up]);
+export const essence = ({
+  version,
+  after: { seats, entitlements, units, meters },
+  losses,
+}: Schemas['LicensePreview']) =>
+  JSON.stringify([
+    version,
+    seats,
+    entitlements,
+    units,
+    meters.map((it) => it.allowance),
+    losses.meters,
+    losses.used_up,
+  ]);
 
 /** A preview is never reloaded in the background: saving must apply what the user has read, also after a lost answer. */
 export const AS_SHOWN = { staleTime: 'static', gcTime: 0 } as const;

@@ -5,7 +5,16 @@ import { useState } from 'react';
 import type { Problem } from '../api/client';
 import type { License } from '../api/queries';
 import { useSave } from '../api/useSave';
-import { type Answers, type Bodies, essence, type Header, type Kind, previewQuery, type Reply, sendPreviewed } from './changes';
+import {
+  type Answers,
+  type Bodies,
+  essence,
+  type Header,
+  type Kind,
+  previewQuery,
+  type Reply,
+  sendPreviewed,
+} from './changes';
 
 export interface LicenseChange<K extends Kind> {
   license: Pick<License, 'id'> & Partial<Pick<License, 'seat'>>;
@@ -49,7 +58,8 @@ export function useLicenseChange<K extends Kind>(options: LicenseChange<K>) {
   const isCurrent = isSettled && !query.isFetching;
   const [read, setRead] = useState<{ change: string; essence: string }>();
   // With the same preview, a conflict means that the license's state does not allow the change.
-  const isOutdated = preview !== undefined && read?.change === (JSON.stringify(change) ?? '') && read.essence !== essence(preview);
+  const isOutdated =
+    preview !== undefined && read?.change === (JSON.stringify(change) ?? '') && read.essence !== essence(preview);
   const confirm = async () => {
     if (!change || !preview || !isCurrent) return;
     setRead({ change: JSON.stringify(change), essence: essence(preview) });
