@@ -31,7 +31,7 @@ export function ApiTokenForm(props: { onClose: () => void; onDone: (token: Schem
     },
   });
   useDraft(form);
-  const { scope, customer, ends } = form.values;
+  const { scope, ends } = form.values;
   const save = useSave({
     send: ({ name, scope, customer, shop, ends, day }: Values & { scope: Scope }, header) =>
       api.POST('/api/v1/tokens', {
@@ -88,13 +88,7 @@ export function ApiTokenForm(props: { onClose: () => void; onDone: (token: Schem
         )}
         {...form.getInputProps('scope')}
       />
-      {isCustomerScope(scope) && (
-        <CustomerSelect
-          value={customer}
-          error={form.errors.customer}
-          onChange={(customer) => form.setFieldValue('customer', customer)}
-        />
-      )}
+      {isCustomerScope(scope) && <CustomerSelect {...form.getInputProps('customer')} />}
       {scope === 'sales' && <TextInput label="Shop" placeholder="paddle" {...form.getInputProps('shop')} />}
       <Select label="Expires" allowDeselect={false} data={ENDS} {...form.getInputProps('ends')} />
       {ends === 'day' && <LastDayInput zone={UTC} {...form.getInputProps('day')} />}

@@ -23,16 +23,19 @@ export const customerOption = ({ option: { value, label } }: { option: ComboboxI
   </div>
 );
 
-export function CustomerSelect(props: {
-  value: string;
-  error: React.ReactNode;
+export function CustomerSelect({
+  value = '',
+  ...props
+}: {
+  value?: string;
+  error?: React.ReactNode;
   disabled?: boolean;
   onChange: (customer: string) => void;
 }) {
   const [search, setSearch] = useState('');
   const [asked] = useDebouncedValue(search, 200);
   const customers = useInfiniteQuery(queries.customers(asked));
-  const chosen = useQuery({ ...queries.customer(props.value), enabled: props.value !== '' }).data;
+  const chosen = useQuery({ ...queries.customer(value), enabled: value !== '' }).data;
   const found = customers.data?.pages.flatMap(({ items }) => items) ?? [];
   // Keep the selected customer among the options, so that its name stays visible.
   const known = chosen && !found.some(({ id }) => id === chosen.id) ? [chosen, ...found] : found;
@@ -57,9 +60,9 @@ export function CustomerSelect(props: {
       data={mayCreate ? [...options, { value: NEW, label: `Create the customer ${address}` }] : options}
       renderOption={customerOption}
       disabled={props.disabled}
-      value={props.value || null}
+      value={value || null}
       error={create.error?.message ?? props.error}
-      onChange={(value) => (value === NEW ? create.mutate(address) : props.onChange(value ?? ''))}
+      onChange={(id) => (id === NEW ? create.mutate(address) : props.onChange(id ?? ''))}
     />
   );
 }

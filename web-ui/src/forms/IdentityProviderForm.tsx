@@ -232,12 +232,7 @@ export function IdentityProviderForm({ provider, onClose }: { provider?: Provide
         />
       )}
       {forCustomer ? (
-        <CustomerSelect
-          value={form.values.customer}
-          error={form.errors.customer}
-          disabled={provider !== undefined}
-          onChange={(customer) => form.setFieldValue('customer', customer)}
-        />
+        <CustomerSelect disabled={provider !== undefined} {...form.getInputProps('customer')} />
       ) : (
         <Registered kind={kind} />
       )}

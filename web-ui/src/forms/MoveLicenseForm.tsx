@@ -32,11 +32,7 @@ export function MoveLicenseForm({ license, onClose }: { license: License; onClos
       successMessage={({ customer }) => `The license now belongs to ${customer.name}.`}
       onClose={onClose}
     >
-      <CustomerSelect
-        value={form.values.customer}
-        error={form.errors.customer}
-        onChange={(customer) => form.setFieldValue('customer', customer)}
-      />
+      <CustomerSelect {...form.getInputProps('customer')} />
       <Text size="sm">
         The key, the seats in use, the named seats and the history go to the new customer, with the names of users and
         computers. Payments and invoices do not move.

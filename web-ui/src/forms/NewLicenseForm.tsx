@@ -88,12 +88,7 @@ export function NewLicenseForm(props: {
       onSubmit={form.onSubmit((values) => save.mutate(values))}
       onClose={props.onClose}
     >
-      <CustomerSelect
-        value={form.values.customer}
-        error={form.errors.customer}
-        disabled={Boolean(props.customer)}
-        onChange={(customer) => form.setFieldValue('customer', customer)}
-      />
+      <CustomerSelect disabled={Boolean(props.customer)} {...form.getInputProps('customer')} />
       <PlanSelect {...form.getInputProps('plan')} />
       <SeatsInput
         label={plan && countsComputers(plan) ? 'Computers' : 'Seats'}

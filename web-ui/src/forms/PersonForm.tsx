@@ -103,13 +103,7 @@ export function PersonForm(props: {
         error={form.errors.role}
         onChange={(role) => form.setFieldValue('role', role)}
       />
-      {isMemberRole(role) && !own && (
-        <CustomerSelect
-          value={customer}
-          error={form.errors.customer}
-          onChange={(customer) => form.setFieldValue('customer', customer)}
-        />
-      )}
+      {isMemberRole(role) && !own && <CustomerSelect {...form.getInputProps('customer')} />}
       <Checkbox
         label="Reset access"
         description={`${isMove ? 'A move always does this. ' : ''}${isReaddressed && !isMove ? 'Choose this if the old address was another person’s. ' : ''}${RESET}`}

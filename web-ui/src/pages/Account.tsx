@@ -1,6 +1,7 @@
 // The signed-in person's password, two-factor authentication, user tokens and logins.
 
-import { Button, Group, PasswordInput, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Group, Stack, Text, TextInput } from '@mantine/core';
+import { useInputState } from '@mantine/hooks';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../api/client';
@@ -10,6 +11,7 @@ import { refreshAccount, signedOut, useAccount } from '../auth/login';
 import { hasSessions } from '../format/kinds';
 import { dateTimeText } from '../format/time';
 import { OwnNameForm } from '../forms/OwnNameForm';
+import { CurrentPasswordInput, NewPasswordInput } from '../forms/passwordInputs';
 import { LinkRequest } from '../shell/LinkRequest';
 import { useHoldings } from '../shell/usePages';
 import { CopyIcon } from '../ui/CopyIcon';
@@ -90,8 +92,8 @@ export function Page() {
 }
 
 function ChangePassword({ onClose }: { onClose: () => void }) {
-  const [old, setOld] = useState('');
-  const [next, setNext] = useState('');
+  const [old, setOld] = useInputState('');
+  const [next, setNext] = useInputState('');
   return (
     <SaveDialog
       title="Change your password"
@@ -100,26 +102,14 @@ function ChangePassword({ onClose }: { onClose: () => void }) {
       successMessage={() => 'Your password was changed. Your other logins have ended.'}
       onClose={onClose}
     >
-      <PasswordInput
-        label="Current password"
-        autoComplete="current-password"
-        data-autofocus
-        value={old}
-        onChange={(event) => setOld(event.currentTarget.value)}
-      />
-      <PasswordInput
-        label="New password"
-        description="At least 12 characters. A sentence works well."
-        autoComplete="new-password"
-        value={next}
-        onChange={(event) => setNext(event.currentTarget.value)}
-      />
+      <CurrentPasswordInput label="Current password" value={old} onChange={setOld} />
+      <NewPasswordInput label="New password" value={next} onChange={setNext} />
     </SaveDialog>
   );
 }
 
 function SetUpTotp({ onClose }: { onClose: () => void }) {
-  const [password, setPassword] = useState('');
+  const [password, setPassword] = useInputState('');
   const [code, setCode] = useState('');
   const [made, setMade] = useState<Schemas['TotpSetup'] | null>(null);
   return (
@@ -158,20 +148,14 @@ function SetUpTotp({ onClose }: { onClose: () => void }) {
           />
         </>
       ) : (
-        <PasswordInput
-          label="Your password"
-          autoComplete="current-password"
-          data-autofocus
-          value={password}
-          onChange={(event) => setPassword(event.currentTarget.value)}
-        />
+        <CurrentPasswordInput label="Your password" value={password} onChange={setPassword} />
       )}
     </SaveDialog>
   );
 }
 
 function RemoveTotp({ onClose }: { onClose: () => void }) {
-  const [password, setPassword] = useState('');
+  const [password, setPassword] = useInputState('');
   return (
     <SaveDialog
       title="Turn off two-factor authentication"
@@ -185,13 +169,7 @@ function RemoveTotp({ onClose }: { onClose: () => void }) {
       }}
       onClose={onClose}
     >
-      <PasswordInput
-        label="Your password"
-        autoComplete="current-password"
-        data-autofocus
-        value={password}
-        onChange={(event) => setPassword(event.currentTarget.value)}
-      />
+      <CurrentPasswordInput label="Your password" value={password} onChange={setPassword} />
     </SaveDialog>
   );
 }

@@ -1,5 +1,5 @@
 // The link for a forgotten password leads here.
-import { Anchor, Button, Divider, PasswordInput, Stack, Text, TextInput } from '@mantine/core';
+import { Anchor, Button, Divider, Stack, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Link, useLocation } from '@tanstack/react-router';
@@ -7,6 +7,7 @@ import { useState } from 'react';
 import { api, body, type Problem, type Schemas, sendChange } from '../api/client';
 import { signInByPassword } from '../auth/login';
 import { BASE_PATH, SERVER_URL } from '../basePath';
+import { NewPasswordInput } from '../forms/passwordInputs';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { SignedOutLayout } from '../shell/SignedOutLayout';
 import { TEAM_WARNING } from '../shell/TeamChoice';
@@ -84,13 +85,7 @@ function PasswordForm({ secret, email, return_to }: { secret: string } & Schemas
       <form noValidate onSubmit={form.onSubmit(({ password }) => finish.mutate(password))}>
         <Stack gap="sm">
           <TextInput label="E-mail" autoComplete="username" variant="filled" readOnly value={email} />
-          <PasswordInput
-            label="New password"
-            description="At least 12 characters. A sentence works well."
-            autoComplete="new-password"
-            autoFocus
-            {...form.getInputProps('password')}
-          />
+          <NewPasswordInput label="New password" autoFocus {...form.getInputProps('password')} />
           {error && <ErrorMessage error={error} />}
           <Button type="submit" size="sm" variant="filled" mt="xs" loading={finish.isPending}>
             Change password

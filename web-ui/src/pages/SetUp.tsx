@@ -6,6 +6,7 @@ import { useState } from 'react';
 import { api, body } from '../api/client';
 import { setUp } from '../auth/login';
 import { fieldErrors } from '../forms/fieldErrors';
+import { NewPasswordInput } from '../forms/passwordInputs';
 import { sentence } from '../forms/useFieldErrors';
 import { SignedOutLayout, useSignedOutForm } from '../shell/SignedOutLayout';
 import { ErrorMessage } from '../ui/ErrorMessage';
@@ -82,10 +83,8 @@ function PasswordForm({ secret, invited }: { secret: string; invited?: string | 
               />
             </>
           )}
-          <PasswordInput
+          <NewPasswordInput
             label="Password"
-            description="At least 12 characters. A sentence works well."
-            autoComplete="new-password"
             required
             withAsterisk={false}
             autoFocus={!owner}

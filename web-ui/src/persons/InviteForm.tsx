@@ -42,7 +42,7 @@ export function InviteForm(props: { customer?: string; onClose: () => void; onIn
   useDraft(form);
   const bulk = useBulk<string>();
   const [failed, setFailed] = useState<Outcome<string>[]>([]);
-  const { email, role, customer } = form.values;
+  const { email, role } = form.values;
   const addresses = addressesIn(email);
   const isMany = addresses.length > 1;
   const problem = !isMany && failed[0]?.error instanceof Problem ? failed[0].error : null;
@@ -93,13 +93,7 @@ export function InviteForm(props: { customer?: string; onClose: () => void; onIn
         value={role}
         onChange={(role) => form.setFieldValue('role', role)}
       />
-      {isMemberRole(role) && !own && !props.customer && (
-        <CustomerSelect
-          value={customer}
-          error={form.errors.customer}
-          onChange={(customer) => form.setFieldValue('customer', customer)}
-        />
-      )}
+      {isMemberRole(role) && !own && !props.customer && <CustomerSelect {...form.getInputProps('customer')} />}
     </FormDialog>
   );
 }

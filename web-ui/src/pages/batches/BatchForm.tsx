@@ -62,11 +62,7 @@ export function BatchForm({ onClose, onDone }: { onClose: () => void; onDone: (b
       onClose={onClose}
     >
       <TextInput label="Name" placeholder="spring-bundle" data-autofocus {...form.getInputProps('name')} />
-      <CustomerSelect
-        value={form.values.customer}
-        error={form.errors.customer}
-        onChange={(customer) => form.setFieldValue('customer', customer)}
-      />
+      <CustomerSelect {...form.getInputProps('customer')} />
       <PlanSelect {...form.getInputProps('plan')} />
       <SimpleGrid cols={{ base: 1, xs: 3 }} spacing="sm">
         {number('count', 'Keys')}

@@ -1,10 +1,11 @@
 // The link in the sign-up mail leads here. The account is created only when this form is sent.
-import { Button, PasswordInput, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Stack, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Link, useLocation } from '@tanstack/react-router';
 import { api, body, type Problem, sendChange } from '../../api/client';
 import { SERVER_URL } from '../../basePath';
+import { NewPasswordInput } from '../../forms/passwordInputs';
 import { useFieldErrors } from '../../forms/useFieldErrors';
 import { SignedOutLayout } from '../../shell/SignedOutLayout';
 import { ErrorMessage } from '../../ui/ErrorMessage';
@@ -51,12 +52,7 @@ function AccountForm({ secret, email }: { secret: string; email: string }) {
           <TextInput label="E-mail" autoComplete="username" variant="filled" readOnly value={email} />
           <TextInput label="Your name" autoComplete="name" autoFocus {...form.getInputProps('name')} />
           <TextInput label="Company (optional)" autoComplete="organization" {...form.getInputProps('company')} />
-          <PasswordInput
-            label="Password"
-            description="At least 12 characters. A sentence works well."
-            autoComplete="new-password"
-            {...form.getInputProps('password')}
-          />
+          <NewPasswordInput label="Password" {...form.getInputProps('password')} />
           {error && <ErrorMessage error={error} />}
           <Button type="submit" size="sm" variant="filled" mt="xs" loading={finish.isPending || finish.isSuccess}>
             Create account
