@@ -21,6 +21,7 @@ import { OneTimeSecret } from '../ui/OneTimeSecret';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState, QueryResult } from '../ui/QueryResult';
 import { RoleName } from '../ui/RoleName';
+import { RowButton } from '../ui/RowButton';
 import { SaveDialog } from '../ui/SaveDialog';
 import { Status } from '../ui/Status';
 import { Table } from '../ui/Table';
@@ -259,14 +260,9 @@ function Logins() {
                   align: 'right',
                   cell: ({ id, current }) =>
                     current ? null : (
-                      <Button
-                        variant="default"
-                        size="compact-xs"
-                        aria-label="End this login"
-                        onClick={() => end.mutate(id)}
-                      >
+                      <RowButton of="this login" onClick={() => end.mutate(id)}>
                         End
-                      </Button>
+                      </RowButton>
                     ),
                 },
               ]}

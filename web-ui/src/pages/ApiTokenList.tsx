@@ -13,6 +13,7 @@ import { CustomerName } from '../ui/CustomerName';
 import { OneTimeSecret } from '../ui/OneTimeSecret';
 import { PageLayout, Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
+import { RowButton } from '../ui/RowButton';
 import { SaveDialog } from '../ui/SaveDialog';
 import { Status } from '../ui/Status';
 import { PagedTable } from '../ui/Table';
@@ -67,14 +68,9 @@ export function Page() {
               align: 'right',
               cell: (token) =>
                 mayChange && !token.revoked_at ? (
-                  <Button
-                    variant="default"
-                    size="compact-xs"
-                    aria-label={`Revoke ${token.name}`}
-                    onClick={() => open(`revoke:${token.id}`)}
-                  >
+                  <RowButton of={token.name} onClick={() => open(`revoke:${token.id}`)}>
                     Revoke
-                  </Button>
+                  </RowButton>
                 ) : null,
             },
           ]}

@@ -10,6 +10,7 @@ import { countsText } from '../format/units';
 import { Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
 import { ReasonDialog } from '../ui/ReasonDialog';
+import { RowButton } from '../ui/RowButton';
 import { type Column, PagedTable } from '../ui/Table';
 import { RelativeTime } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
@@ -47,14 +48,9 @@ export function BorrowedSeats({ license }: { license: License }) {
     label: '',
     align: 'right',
     cell: (loan) => (
-      <Button
-        variant="default"
-        size="compact-xs"
-        onClick={() => open(`write-off:${loan.session}`)}
-        aria-label={`Write off the seat of ${computer(loan)}`}
-      >
+      <RowButton of={`the seat of ${computer(loan)}`} onClick={() => open(`write-off:${loan.session}`)}>
         Write off
-      </Button>
+      </RowButton>
     ),
   };
   const actions = (

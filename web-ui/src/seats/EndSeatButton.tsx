@@ -1,7 +1,7 @@
-import { Button } from '@mantine/core';
 import type { Session } from '../api/queries';
 import { quantity } from '../format/refusal';
 import { ReasonDialog } from '../ui/ReasonDialog';
+import { RowButton } from '../ui/RowButton';
 import { useDialog } from '../ui/useDialog';
 import { endSessions } from './endSessions';
 import { hostName } from './sessionTable';
@@ -15,14 +15,9 @@ export function EndSeatButton({ sessions }: { sessions: Session[] }) {
   const name = session.user?.email ?? hostName(session);
   return (
     <>
-      <Button
-        variant="default"
-        size="compact-xs"
-        aria-label={`End the session of ${name}`}
-        onClick={() => open(`end:${session.holder}`)}
-      >
+      <RowButton of={`the session of ${name}`} onClick={() => open(`end:${session.holder}`)}>
         End
-      </Button>
+      </RowButton>
       {dialog === `end:${session.holder}` && <EndSeat name={name} sessions={sessions} onClose={close} />}
     </>
   );

@@ -1,6 +1,6 @@
 // Seats that are assigned by name: list, assign, remove.
 
-import { Button, Text } from '@mantine/core';
+import { Text } from '@mantine/core';
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { useId, useState } from 'react';
 import { api, body } from '../api/client';
@@ -13,6 +13,7 @@ import { ExportButton } from '../ui/ExportButton';
 import { licenseExport } from '../ui/licenseColumns';
 import { Panel } from '../ui/PageLayout';
 import { EmptyState } from '../ui/QueryResult';
+import { RowButton } from '../ui/RowButton';
 import { SaveDialog } from '../ui/SaveDialog';
 import { SearchBox } from '../ui/SearchBox';
 import { Status } from '../ui/Status';
@@ -65,14 +66,9 @@ export function NamedSeats({ license }: { license: License }) {
     label: '',
     align: 'right',
     cell: (assignment) => (
-      <Button
-        variant="default"
-        size="compact-xs"
-        onClick={() => open(`unassign:${assignment.holder}`)}
-        aria-label={`Remove the seat of ${assignment.email}`}
-      >
+      <RowButton of={`the seat of ${assignment.email}`} onClick={() => open(`unassign:${assignment.holder}`)}>
         Remove
-      </Button>
+      </RowButton>
     ),
   };
   return (

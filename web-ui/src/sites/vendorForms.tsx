@@ -12,7 +12,7 @@ import { licenseName } from '../format/license';
 import { dateText, endOfDay } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { LastDayInput } from '../forms/LastDayInput';
-import { Callout } from '../ui/Callout';
+import { Warnings } from '../ui/Callout';
 import { FormDialog } from '../ui/FormDialog';
 import { SaveDialog } from '../ui/SaveDialog';
 import { FileChoice, saveGrant } from './files';
@@ -139,11 +139,7 @@ export function ImportForm({ onClose }: { onClose: () => void }) {
       onSubmit={site ? onClose : () => save.mutate(text)}
       onClose={onClose}
     >
-      {site?.warnings?.map((warning) => (
-        <Callout key={warning} tone="warn" title="A total has fallen">
-          {warning}
-        </Callout>
-      ))}
+      <Warnings title="A total has fallen" warnings={site?.warnings} />
       {site?.usage ? (
         <UsageTotals usage={site.usage} grant={site.grant} />
       ) : (

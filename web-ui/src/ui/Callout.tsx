@@ -28,3 +28,12 @@ export function SentenceList({ sentences, ...callout }: { tone?: 'warn'; title?:
     </Callout>
   );
 }
+
+/** A note for each warning. */
+export function Warnings({ title, warnings = [] }: { title?: string; warnings?: string[] }) {
+  return warnings.map((warning) => (
+    <Callout key={warning} tone="warn" title={title}>
+      {warning}
+    </Callout>
+  ));
+}

@@ -4,7 +4,7 @@ import { api } from '../../api/client';
 import { queries } from '../../api/queries';
 import { useSave } from '../../api/useSave';
 import { sizeText } from '../../format/size';
-import { Callout } from '../../ui/Callout';
+import { Warnings } from '../../ui/Callout';
 import { ErrorMessage } from '../../ui/ErrorMessage';
 import { FactList } from '../../ui/FactList';
 import { Panel } from '../../ui/PageLayout';
@@ -25,11 +25,7 @@ export function Backups({ mayChange }: { mayChange: boolean }) {
   return (
     <Panel title="Backups">
       <Stack gap="sm" style={{ overflowWrap: 'anywhere' }}>
-        {warnings.map((warning) => (
-          <Callout key={warning} tone="warn">
-            {warning}
-          </Callout>
-        ))}
+        <Warnings warnings={warnings} />
         {destinations.length > 0 && (
           <FactList
             wide={['Destination']}

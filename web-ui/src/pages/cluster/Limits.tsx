@@ -2,7 +2,7 @@ import { Stack, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { queries } from '../../api/queries';
-import { Callout } from '../../ui/Callout';
+import { Warnings } from '../../ui/Callout';
 import { CustomerLink } from '../../ui/CustomerName';
 import { Panel } from '../../ui/PageLayout';
 import { Table } from '../../ui/Table';
@@ -27,11 +27,7 @@ export function Limits() {
   return (
     <Panel title="Limits for customers">
       <Stack gap="sm" style={{ overflowWrap: 'anywhere' }}>
-        {warnings.map((warning) => (
-          <Callout key={warning} tone="warn">
-            {warning}
-          </Callout>
-        ))}
+        <Warnings warnings={warnings} />
         {limited.length === 0 ? (
           <Text size="sm">No customer was limited in the last 24 hours.</Text>
         ) : (

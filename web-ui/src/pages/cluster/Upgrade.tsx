@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { api } from '../../api/client';
 import { queries } from '../../api/queries';
 import { dateTimeText } from '../../format/time';
-import { Callout } from '../../ui/Callout';
+import { Warnings } from '../../ui/Callout';
 import { Panel } from '../../ui/PageLayout';
 import { SaveDialog } from '../../ui/SaveDialog';
 import { useDialog } from '../../ui/useDialog';
@@ -25,11 +25,7 @@ export function Upgrade({ mayChange }: { mayChange: boolean }) {
           {held_by.length > 0 &&
             ` It is not finished automatically: upgrade.finish is manual on ${held_by.join(', ')}.`}
         </Text>
-        {waiting_for.map((remedy) => (
-          <Callout key={remedy} tone="warn">
-            {remedy}
-          </Callout>
-        ))}
+        <Warnings warnings={waiting_for} />
         {mayChange && waiting_for.length === 0 && (
           <Button variant="default" w="fit-content" onClick={() => open('finish')}>
             Finish now …
