@@ -72,3 +72,9 @@ export function reasonText({ reason, suspensions = [] }: License) {
   const active = suspensions.filter(({ overridden }) => !overridden);
   return active.length > 0 ? active.map(({ note, text }) => note ?? text).join(' · ') : reason;
 }
+
+/** The entitlements as entries of a `FactList`. */
+export const entitlementFacts = ({ entitlements }: License) =>
+  Object.fromEntries(
+    Object.entries(entitlements).map(([name, value]) => [name, value === true ? 'yes' : String(value)]),
+  );

@@ -12,7 +12,7 @@ import { WhatWasSold } from '../billing/WhatWasSold';
 import { ActivationsPlot } from '../computers/ActivationsPlot';
 import { Computers } from '../computers/Computers';
 import { billingText } from '../format/billing';
-import { furtherDates, overdueText, replacedText, thenText, waitingTerm } from '../format/license';
+import { entitlementFacts, furtherDates, overdueText, replacedText, thenText, waitingTerm } from '../format/license';
 import { countsComputers, isUnlimited, seatNoun } from '../format/seats';
 import { dateText } from '../format/time';
 import { EditLicenseForm } from '../forms/EditLicenseForm';
@@ -149,14 +149,7 @@ function Shown({ license }: { license: License }) {
       <BillingPanel license={license} />
       {Object.keys(license.entitlements).length > 0 && (
         <Panel title="Entitlements of this license">
-          <FactList
-            facts={Object.fromEntries(
-              Object.entries(license.entitlements).map(([name, value]) => [
-                name,
-                value === true ? 'yes' : String(value),
-              ]),
-            )}
-          />
+          <FactList facts={entitlementFacts(license)} />
         </Panel>
       )}
       <LicenseMeters license={license} />

@@ -1,10 +1,11 @@
 import { Button } from '@mantine/core';
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { Link, useNavigate, useSearch } from '@tanstack/react-router';
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import { queries } from '../api/queries';
 import { usePermissions } from '../auth/login';
 import { ProductForm } from '../forms/ProductForm';
 import { PageLayout, Panel } from '../ui/PageLayout';
+import { productLink } from '../ui/productLink';
 import { EmptyState } from '../ui/QueryResult';
 import { SearchBox } from '../ui/SearchBox';
 import { PagedTable } from '../ui/Table';
@@ -37,15 +38,7 @@ export function Page() {
           label="Products"
           query={query}
           columns={[
-            {
-              label: 'Product',
-              wrap: true,
-              cell: ({ id, name }) => (
-                <Link to="/products/$id" params={{ id }}>
-                  {name}
-                </Link>
-              ),
-            },
+            productLink,
             { label: 'Code', wrap: true, cell: ({ code }) => <span className="mono">{code}</span> },
             { label: 'Keys start with', cell: ({ key_prefix }) => <span className="mono">{key_prefix}-</span> },
             { label: 'Plans', wrap: true, cell: ({ id }) => plansOf(id)?.join(', ') || null },

@@ -33,7 +33,7 @@ const customer: LicenseColumn = {
   sort: 'customer',
   cell: ({ customer }) => <CustomerLink {...customer} />,
 };
-const productLink: LicenseColumn = {
+export const licenseLink: LicenseColumn = {
   label: 'License',
   wrap: true,
   cell: ({ id, product, plan }) => (
@@ -58,9 +58,9 @@ const rest: LicenseColumn[] = [
   { label: 'Key', cell: ({ key_hint }) => <span className="mono">…{key_hint}</span> },
 ];
 
-export const licenseColumns: LicenseColumn[] = [{ ...productLink, sort: 'product' }, customer, ...rest];
+export const licenseColumns: LicenseColumn[] = [{ ...licenseLink, sort: 'product' }, customer, ...rest];
 export const customerLicenseColumns: LicenseColumn[] = [
-  productLink,
+  licenseLink,
   ...rest,
   {
     label: 'Figures',

@@ -9,7 +9,9 @@ import { LicenseEnd } from '../../billing/LicenseEnd';
 import { dateText } from '../../format/time';
 import { UTC } from '../../format/timeZone';
 import { CustomerLink } from '../../ui/CustomerName';
+import { licenseLink } from '../../ui/licenseColumns';
 import { Panel } from '../../ui/PageLayout';
+import { productLink } from '../../ui/productLink';
 import { EmptyState } from '../../ui/QueryResult';
 import { refusalColumns } from '../../ui/refusalColumns';
 import { LicenseCount, Totals } from '../../ui/SeatUsage';
@@ -25,15 +27,7 @@ export function ByProduct({ summary: { products } }: { summary: Summary }) {
         label="By product"
         rows={products}
         columns={[
-          {
-            label: 'Product',
-            wrap: true,
-            cell: ({ id, name }) => (
-              <Link to="/products/$id" params={{ id }}>
-                {name}
-              </Link>
-            ),
-          },
+          productLink,
           {
             label: 'Licenses',
             align: 'right',
@@ -118,15 +112,7 @@ function Ending(props: { title: string; next: License[]; end: (license: License)
         label={props.title}
         rows={props.next}
         columns={[
-          {
-            label: 'License',
-            wrap: true,
-            cell: ({ id, product, plan }) => (
-              <Link to="/licenses/$id" params={{ id }}>
-                {product.name} {plan.name}
-              </Link>
-            ),
-          },
+          licenseLink,
           { label: 'Customer', wrap: true, cell: ({ customer }) => <CustomerLink {...customer} /> },
           { label: 'Ends', cell: props.end },
         ]}

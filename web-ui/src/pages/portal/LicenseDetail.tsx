@@ -22,7 +22,7 @@ import { SubscriptionPanel } from '../../billing/SubscriptionPanel';
 import { ActivationsPlot } from '../../computers/ActivationsPlot';
 import { Computers } from '../../computers/Computers';
 import { billingText } from '../../format/billing';
-import { furtherDates, overdueText, reasonText } from '../../format/license';
+import { entitlementFacts, furtherDates, overdueText, reasonText } from '../../format/license';
 import { money } from '../../format/price';
 import { attemptCount, quantity } from '../../format/refusal';
 import { countsComputers, isUnlimited } from '../../format/seats';
@@ -172,12 +172,7 @@ function Shown({ license }: { license: License }) {
               'Key ends with': <span className="mono">{license.key_hint}</span>,
               Id: <ShortId value={license.id} />,
             }),
-            ...Object.fromEntries(
-              Object.entries(license.entitlements).map(([name, value]) => [
-                name,
-                value === true ? 'yes' : String(value),
-              ]),
-            ),
+            ...entitlementFacts(license),
           }}
         />
         <TemporaryTerms license={license} />
