@@ -23,15 +23,14 @@ export const customerOption = ({ option: { value, label } }: { option: ComboboxI
   </div>
 );
 
-export function CustomerSelect({
-  value = '',
-  ...props
-}: {
+interface Props {
   value?: string;
   error?: React.ReactNode;
   disabled?: boolean;
   onChange: (customer: string) => void;
-}) {
+}
+
+export function CustomerSelect({ value = '', ...props }: Props) {
   const [search, setSearch] = useState('');
   const [asked] = useDebouncedValue(search, 200);
   const customers = useInfiniteQuery(queries.customers(asked));

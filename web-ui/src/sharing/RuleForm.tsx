@@ -46,7 +46,7 @@ function toRule(values: ReturnType<typeof toValues>): Rule {
 /** `place` is the rule's index. Without it, a rule is added. */
 export function RuleForm(props: { license: License; rules: Rules; place?: number; onClose: () => void }) {
   const { license, onClose } = props;
-  const { base, save, note } = useRulesDialog(
+  const { base, save, dialog } = useRulesDialog(
     license.id,
     props.rules,
     onClose,
@@ -77,11 +77,10 @@ export function RuleForm(props: { license: License; rules: Rules; place?: number
   const restricts = effect === 'deny' || effect.startsWith('maximum');
   return (
     <FormDialog
+      {...dialog}
       title={old ? `Rule ${place + 1}: ${effectText(old)}` : 'New rule'}
       submit={old ? 'Save' : 'Add the rule'}
-      busy={save.isPending}
       error={error}
-      note={note}
       extra={
         base.groups.length === 0 && (
           <Button variant="subtle" mr="auto" onClick={() => open('group:new')}>
@@ -90,7 +89,6 @@ export function RuleForm(props: { license: License; rules: Rules; place?: number
         )
       }
       onSubmit={form.onSubmit(() => save.mutate(change))}
-      onClose={onClose}
     >
       <Select
         label="Effect"

@@ -21,7 +21,7 @@ const RESULTS = { left_out: 'is left out', differs: 'may decide differently', no
 type Choices = { file: File; encoding?: string; seats_feature?: string };
 
 export function RuleImport({ license, rules, onClose }: { license: string; rules: Rules; onClose: () => void }) {
-  const { base, save, note } = useRulesDialog(license, rules, onClose);
+  const { base, save, dialog } = useRulesDialog(license, rules, onClose);
   const [isPartial, setPartial] = useState(false);
   const [problem, setProblem] = useState<string>();
   const [features, setFeatures] = useState<string[]>([]);
@@ -52,13 +52,12 @@ export function RuleImport({ license, rules, onClose }: { license: string; rules
   };
   return (
     <FormDialog
+      {...dialog}
       title="Import an options file"
       submit="Replace the rules"
       busy={save.isPending || read.isPending}
       error={read.error ?? save.error}
-      note={note}
       onSubmit={submit}
-      onClose={onClose}
     >
       <Group gap="xs">
         <FileButton onChange={(file) => file && read.mutate({ file })}>

@@ -189,19 +189,16 @@ function Dialogs({ license, rules }: { license: License; rules: Saved }) {
 
 function Swap(props: { license: string; rules: Saved; place: number; onClose: () => void }) {
   const { place, onClose } = props;
-  const { base, save, note } = useRulesDialog(props.license, props.rules, onClose, ({ rules }) =>
+  const { base, save, dialog } = useRulesDialog(props.license, props.rules, onClose, ({ rules }) =>
     rules.slice(place, place + 2),
   );
   const change = { rules: moved(base.rules, place, place + 1) };
   return (
     <FormDialog
+      {...dialog}
       title={`Swap rules ${place + 1} and ${place + 2}?`}
       submit="Swap"
-      busy={save.isPending}
-      error={save.error}
-      note={note}
       onSubmit={() => save.mutate(change)}
-      onClose={onClose}
     >
       <Text size="sm">If both match a request, the first one decides.</Text>
       <RulesPreview license={props.license} base={base} change={change} />
@@ -211,19 +208,16 @@ function Swap(props: { license: string; rules: Saved; place: number; onClose: ()
 
 function Remove(props: { license: string; rules: Saved; list: List; place: number; onClose: () => void }) {
   const { list, place, onClose } = props;
-  const { base, save, note } = useRulesDialog(props.license, props.rules, onClose, (all) => all[`${list}s`][place]);
+  const { base, save, dialog } = useRulesDialog(props.license, props.rules, onClose, (all) => all[`${list}s`][place]);
   const rule = list === 'rule' && base.rules[place];
   const change = rule ? { rules: base.rules.toSpliced(place, 1) } : { groups: base.groups.toSpliced(place, 1) };
   return (
     <FormDialog
+      {...dialog}
       title={rule ? `Remove rule ${place + 1}?` : `Remove the group ${base.groups[place]?.name}?`}
       submit="Remove"
       danger
-      busy={save.isPending}
-      error={save.error}
-      note={note}
       onSubmit={() => save.mutate(change)}
-      onClose={onClose}
     >
       <Text size="sm">{rule ? `${effectText(rule)}. Live sessions continue.` : 'No rule may name it.'}</Text>
       {rule && <RulesPreview license={props.license} base={base} change={change} />}

@@ -17,7 +17,7 @@ interface Props {
 
 /** `place` is the group's index. Without it, a group is added. */
 export function GroupForm({ license, rules, place: edited, onClose }: Props & { place?: number }) {
-  const { base, save, note } = useRulesDialog(license, rules, onClose, ({ groups }) => groups[edited ?? -1]);
+  const { base, save, dialog } = useRulesDialog(license, rules, onClose, ({ groups }) => groups[edited ?? -1]);
   const place = edited ?? base.groups.length;
   const old = base.groups[place];
   const form = useForm({
@@ -30,16 +30,14 @@ export function GroupForm({ license, rules, place: edited, onClose }: Props & { 
   const change = { groups: base.groups.toSpliced(place, 1, group) };
   return (
     <FormDialog
+      {...dialog}
       title={old ? `Group ${old.name}` : 'New group'}
       submit={old ? 'Save' : 'Add the group'}
-      busy={save.isPending}
-      note={note}
       error={useFieldErrors(form, save.error, {
         [`${field}.name`]: { input: 'name' },
         ...matchFields(`${field}.members`),
       })}
       onSubmit={form.onSubmit(() => save.mutate(change))}
-      onClose={onClose}
     >
       {!old && <TextInput label="Name" placeholder="cfd" data-autofocus {...form.getInputProps('name')} />}
       <Text size="sm">
@@ -57,7 +55,7 @@ const MINUTE = 60;
 const settingsOf = (rules: Rules) => [rules.patience_seconds, rules.combine, rules.show_names];
 
 export function SettingsForm({ license, rules, onClose }: Props) {
-  const { base, save, note } = useRulesDialog(license, rules, onClose, settingsOf);
+  const { base, save, dialog } = useRulesDialog(license, rules, onClose, settingsOf);
   const form = useForm({
     initialValues: {
       minutes: (base.patience_seconds / MINUTE) as number | '',
@@ -68,15 +66,13 @@ export function SettingsForm({ license, rules, onClose }: Props) {
   });
   return (
     <FormDialog
+      {...dialog}
       title="Settings of the rules"
       submit="Save"
-      busy={save.isPending}
-      note={note}
       error={useFieldErrors(form, save.error, { patience_seconds: { input: 'minutes' } })}
       onSubmit={form.onSubmit(({ minutes, ...switches }) =>
         save.mutate({ patience_seconds: Math.round(Number(minutes) * MINUTE), ...switches }),
       )}
-      onClose={onClose}
     >
       <NumberInput
         label="Smaller requests may pass for"

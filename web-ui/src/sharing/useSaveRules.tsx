@@ -29,7 +29,8 @@ export function useSaveRules(license: string, base: Rules, onDone?: () => void) 
 
 /**
  * For a dialog. `base` is the rules as they were when it was opened, so that its index keeps pointing to the same rule.
- * After a conflict it becomes the latest version, unless the `edited` part has changed too.
+ * After a conflict it becomes the latest version, unless the `edited` part has changed too. `dialog` has the
+ * props for its `FormDialog`.
  */
 export function useRulesDialog(license: string, latest: Rules, onDone: () => void, edited?: (rules: Rules) => unknown) {
   const [base, setBase] = useState(latest);
@@ -48,5 +49,5 @@ export function useRulesDialog(license: string, latest: Rules, onDone: () => voi
         : 'What you are editing was changed or moved. Close this dialog to see it.'}
     </Callout>
   );
-  return { base, save, note: note || undefined };
+  return { base, save, dialog: { busy: save.isPending, error: save.error, note: note || undefined, onClose: onDone } };
 }
