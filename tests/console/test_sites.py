@@ -195,6 +195,13 @@ def test_a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_aft
     assert (issued["usage"]["from"], issued["usage"]["to"]) == ("2020-01-01T00:00:00.000Z", "2020-01-31T23:59:59.000Z")
     assert issued["self_renewal"] is True
 
+    # The vendor does not know when the site refused a seat.
+    [granted] = (license for license in run(vendor, "license list")["items"] if license.get("at_site"))
+    at_vendor.page.goto(f"{vendor.url}/usage?license={granted['id']}")
+    at_vendor.sees("Usage by hour of the week")
+    expect(at_vendor.page.get_by_text("With more seats")).to_have_count(0)
+    at_vendor.page.goto(f"{vendor.url}/sites")
+
     restore(site)
     at_site.page.goto(f"{site.url}/products")
     at_site.sees("grant expires within 14 days")
