@@ -120,6 +120,14 @@ def test_bulk_extend_shortens_no_license_and_undo_restores_a_term(server, tab):
     ends = [(end_of(license) or "")[:10] for license in (early, raced, late, endless, unused)]
     assert ends == ["2090-03-31", "2090-03-31", "2095-12-31", "", ""]
 
+    server.must("POST", f"/licenses/{late['id']}/suspend", {"reason": "Not paid"})
+    tab.page.goto(f"{server.url}/licenses?search=herd&status=suspended")
+    tab.page.get_by_label("Select all").check()
+    tab.press("Reinstate")
+    expect(row(late)).to_contain_text("Status: suspended → active")
+    tab.dialog.get_by_role("button", name="Reinstate").click()
+    expect(row(late)).to_contain_text("The license is active")
+
     tab.page.goto(f"{server.url}/licenses/{unused['id']}?dialog=extend")
     tab.dialog.get_by_label("Last day").fill("2089-02-05")
     shows(tab, "Ends 365 days after first use 5 Feb 2089")

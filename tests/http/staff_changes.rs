@@ -290,6 +290,18 @@ async fn a_preview_at_a_site_respects_the_grant() {
         assert_eq!(preview["detail"], result["detail"]);
         assert_eq!(preview["after"]["seats"], result["seats"]["limit"]);
     }
+
+    // The grant ends in the first moment of its last day.
+    let earlier = json!({"expires_at": "2090-01-01"});
+    let preview = server
+        .post(&format!("{path}/preview"), json!({"extend": earlier}))
+        .await;
+    assert!(text(&preview.expect(200)["notes"][0]).contains("keeps this end when the grant is renewed"));
+    let extend = async |body| server.post(&format!("{path}/extend"), body).await;
+    extend(earlier).await.expect(200);
+    extend(json!({"expires_at": "2100-01-02"})).await.expect(409);
+    let again = extend(json!({"expires_at": "2100-01-01"})).await.expect(200);
+    assert_eq!(again["expires_at"], pool["expires_at"]);
 }
 
 #[tokio::test]

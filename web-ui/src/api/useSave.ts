@@ -20,6 +20,7 @@ export interface Change<Input, Output> {
 export function useSave<Input, Output>({ send, successMessage, onDone }: Change<Input, Output>) {
   const client = useQueryClient();
   const unanswered = useRef<{ input: string; key: string } | null>(null);
+  const answered = useRef('');
   return useMutation<Output, Problem, Input, string | null>({
     onMutate: draftKey,
     mutationFn: async (input) => {
@@ -28,7 +29,7 @@ export function useSave<Input, Output>({ send, successMessage, onDone }: Change<
       unanswered.current = { input: text, key };
       try {
         const output = await sendChange(() => send(input, { 'Idempotency-Key': key }));
-        unanswered.current = null;
+        [unanswered.current, answered.current] = [null, key];
         return output;
       } catch (error) {
         if (error instanceof Problem && !error.isTemporary) unanswered.current = null;
@@ -44,7 +45,7 @@ export function useSave<Input, Output>({ send, successMessage, onDone }: Change<
       void client.invalidateQueries();
       const message = successMessage?.(output);
       // A double tap gets two answers. With the id, the message is shown once.
-      if (message) notifications.show({ id: message, message });
+      if (message) notifications.show({ id: answered.current, message });
       onDone?.(output);
     },
   });

@@ -20,7 +20,7 @@ import { BulkLicenseDialog, type BulkProps } from './BulkLicenseDialog';
 import { LastDayInput } from './LastDayInput';
 import { useReason } from './useReason';
 
-const DIALOGS = { extend: Extend, suspend: Suspend, sessions: EndSessions };
+const DIALOGS = { extend: Extend, suspend: Suspend, reinstate: Reinstate, sessions: EndSessions };
 
 export function BulkActions({ selection }: { selection: Selection<License> }) {
   const { dialog, open, close } = useDialog<keyof typeof DIALOGS>();
@@ -35,6 +35,7 @@ export function BulkActions({ selection }: { selection: Selection<License> }) {
       <BulkBar selection={selection}>
         {action('extend', 'Extend')}
         {action('suspend', 'Suspend')}
+        {rows.some(({ status }) => status === 'suspended') && action('reinstate', 'Reinstate')}
         {rows.some(({ seats }) => seats.sessions > 0) && action('sessions', 'End sessions')}
         <ExportButton name="licenses" read={async () => ({ items: rows })} columns={licenseExport} />
       </BulkBar>
@@ -87,19 +88,28 @@ function Extend({ licenses, ...props }: BulkProps) {
 
 function Suspend({ licenses, ...props }: BulkProps) {
   const { form, reason, input } = useReason('The invoice is overdue');
-  const { rows, waits } = useBulkPreviews(licenses, 'suspend', { reason }, ANY_REASON);
+  const previews = useBulkPreviews(licenses, 'suspend', { reason }, ANY_REASON);
   return (
     <BulkLicenseDialog
       {...props}
       title={`Suspend ${quantity(licenses.length, 'license')}`}
       submit="Suspend"
       danger
-      rows={rows}
-      waits={waits}
+      {...previews}
       form={form}
       resultText={standingText}
     >
       {input}
+    </BulkLicenseDialog>
+  );
+}
+
+function Reinstate({ licenses, ...props }: BulkProps) {
+  const [form, previews] = [useForm(), useBulkPreviews(licenses, 'reinstate', { all: false })];
+  const title = `Reinstate ${quantity(licenses.length, 'license')}`;
+  return (
+    <BulkLicenseDialog {...props} {...previews} title={title} submit="Reinstate" form={form} resultText={standingText}>
+      <Text size="sm">This lifts the suspensions by staff. Others stay.</Text>
     </BulkLicenseDialog>
   );
 }

@@ -39,7 +39,8 @@ export function EditLicenseForm({ license, onClose }: { license: License; onClos
     edits && Object.keys(edits).length > 0 ? { ...edits, confirm_large_entitlements } : undefined;
   const own =
     plans.data?.items.filter(
-      ({ id, product, archived }) => product === license.product.id && (!archived || id === initial.plan),
+      ({ id, product, archived, kind }) =>
+        product === license.product.id && (id === initial.plan || !(archived || kind === 'trial')),
     ) ?? [];
   const plan = own.find(({ id }) => id === values.plan);
   return (

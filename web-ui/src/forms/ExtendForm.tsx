@@ -29,7 +29,7 @@ export function ExtendForm({ license, onClose }: { license: License; onClose: ()
   const tooEarly = `Choose a date after the license's first day, ${dateText(license.starts_at)}.`;
   return (
     <ChangeDialog
-      title="Extend the license"
+      title={license.trial ? 'End of all trials' : 'Extend the license'}
       license={license}
       kind="extend"
       change={isSame ? undefined : { ...end, new_period }}

@@ -46,7 +46,9 @@ export function ExtraSeatsForm({ license, onClose }: { license: License; onClose
       />
       <LastDayInput {...form.getInputProps('until')} />
       <Text size="sm" c="dimmed">
-        After this day nobody is stopped, but nobody new gets in until a seat is free.
+        {noun === 'computer'
+          ? 'After this day, the customer has 14 days to deactivate computers over the limit. Then the newest stop.'
+          : 'After this day nobody is stopped, but nobody new gets in until a seat is free.'}
       </Text>
     </ChangeDialog>
   );

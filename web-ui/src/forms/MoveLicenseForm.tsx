@@ -34,8 +34,8 @@ export function MoveLicenseForm({ license, onClose }: { license: License; onClos
     >
       <CustomerSelect {...form.getInputProps('customer')} />
       <Text size="sm">
-        The key, the seats in use, the named seats and the history go to the new customer, with the names of users and
-        computers. Payments and invoices do not move.
+        The key, the seats in use, the named seats and the computers go to the new customer, who does not see earlier
+        users or refusals. Payments and invoices do not move.
       </Text>
       <Checkbox
         label="Let the holder of the key redeem it"

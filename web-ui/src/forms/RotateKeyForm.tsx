@@ -50,9 +50,11 @@ export function RotateKeyForm(props: { license: License; onClose: () => void; on
             value="stops"
             label="Stops working now"
             description={
-              isActivated
-                ? 'Activated computers keep working, but every other computer needs the new key.'
-                : 'Live sessions continue, but every new start needs the new key.'
+              license.at_site
+                ? "The site's applications use the keys of its pools, which stay."
+                : isActivated
+                  ? 'Activated computers keep working, but every other computer needs the new key.'
+                  : 'Live sessions continue, but every new start needs the new key.'
             }
           />
           <Radio

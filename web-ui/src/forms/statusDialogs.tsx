@@ -17,7 +17,7 @@ const STOPS = {
     title: 'Suspend the license',
     submit: 'Suspend',
     example: 'The invoice is overdue',
-    about: 'Nobody can take a seat until you reinstate the license.',
+    about: 'You can reinstate it at any time.',
   },
   revoke: {
     title: 'Revoke the license',
@@ -81,7 +81,9 @@ export function UndoDialog(props: Props) {
       change={{}}
       successMessage={(after) => `The change was undone. ${standingText(after)}`}
     >
-      <Text size="sm">{licenseName(props.license)}. A period of a meter that has closed stays closed.</Text>
+      <Text size="sm">
+        {licenseName(props.license)}. {props.license.meters && 'A period of a meter that has closed stays closed.'}
+      </Text>
     </ChangeDialog>
   );
 }

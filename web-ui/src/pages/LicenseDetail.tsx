@@ -155,8 +155,8 @@ function Shown({ license }: { license: License }) {
       <LicenseMeters license={license} />
       {!isActivated && <Sharing license={license} />}
       {hasNamedSeats(license) && <NamedSeats license={license} />}
-      {isActivated ? <Computers license={license} /> : <Sessions license={license} />}
-      {!isActivated && hasLoans(license) && <BorrowedSeats license={license} />}
+      {isActivated ? <Computers license={license} /> : !license.at_site && <Sessions license={license} />}
+      {!isActivated && !license.at_site && hasLoans(license) && <BorrowedSeats license={license} />}
       {!isActivated && license.seats.ghosts > 0 && <OfflineApps license={license} mayWriteOff={may.support} />}
       <div className="split">
         {isActivated ? (
@@ -259,7 +259,7 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
         {!ends && (
           <Menu.Item onClick={() => onOpen('extend')}>{license.trial ? 'End of all trials' : 'Set an end'} …</Menu.Item>
         )}
-        <Menu.Item onClick={() => onOpen('dates')}>Late period and updates …</Menu.Item>
+        {!isSite && !license.trial && <Menu.Item onClick={() => onOpen('dates')}>Late period and updates …</Menu.Item>}
         {!hasNamedSeats(license) && !countsComputers(license) && (
           <Menu.Item onClick={() => onOpen('assign')}>Prepare named seats …</Menu.Item>
         )}

@@ -91,6 +91,7 @@ impl Extension {
             (_, Some(_)) => return Err(ApiError::field("by", "give this or `expires_at`, not both")),
             (end, None) => {
                 let expires_at = end.clone().apply(None).map(|end| end.at(&time_zone::of(ledger)));
+                let expires_at = expires_at.map(|end| within_grant(ledger, id, end));
                 if let Some(new) = expires_at.filter(|_| self.only_later) {
                     check_later(ledger, license, new)?;
                 }
@@ -105,6 +106,16 @@ impl Extension {
         };
         Ok(StateLicense::new(id, if_version, [statement].into_iter().chain(new_period).collect()).into())
     }
+}
+
+/// For a pool, the last day of its grant means the grant's end. Only a pool with exactly that end follows renewals.
+fn within_grant(ledger: &Ledger, pool: LicenseId, end: At) -> At {
+    let (zone, allotment) = (
+        time_zone::of(ledger),
+        ledger.site().and_then(|it| it.allotment_of(pool)),
+    );
+    let is_last_day = |last: &At| end > *last && time_zone::day(end, &zone) == time_zone::day(*last, &zone);
+    allotment.map(|it| it.ends_at).filter(is_last_day).unwrap_or(end)
 }
 
 /// The present end passes, so that a repeated call succeeds.

@@ -113,7 +113,11 @@ impl LicensePreview {
             None => subject(old)?,
         };
         let losses = Losses::between(old, new, detail)?.about(subject);
-        let notes = [sellers_note(api, old, new), period_note(old, new)];
+        let notes = [
+            sellers_note(api, old, new),
+            period_note(old, new),
+            site_note(old, new, &losses),
+        ];
         let mut preview = Self {
             version: old.license.version,
             before: PreviewedLicense::of(old, old.ledger, caller)?,
@@ -128,6 +132,18 @@ impl LicensePreview {
         }
         Some(preview)
     }
+}
+
+fn site_note(old: Side<'_>, new: Side<'_>, losses: &Losses) -> Option<&'static str> {
+    let (ledger, id) = (old.ledger, old.license.id);
+    let grant_end = (ledger.site()).and_then(|site| Some(site.allotment_of(id)?.ends_at));
+    if grant_end.is_some() && old.license.expires_at == grant_end && new.license.expires_at != grant_end {
+        return Some(
+            "The pool keeps this end when the grant is renewed, until you give it the grant's last day again.",
+        );
+    }
+    // With losses, `continues` says this.
+    (ledger.is_at_site(id) && losses.sentences.is_empty()).then_some("The site gets this change with its next grant.")
 }
 
 fn period_note(old: Side<'_>, new: Side<'_>) -> Option<&'static str> {

@@ -131,7 +131,7 @@ impl Losses {
             let end = day(end, &time_zone::of(old.ledger));
             self.add(format!("ends earlier than it would have, on {end}"));
         }
-        if has.late < had.late {
+        if has.late < had.late && new.license.expires_at.is_some() {
             self.add("works for a shorter time after its end");
         }
         if let Some(end) = earlier(had.updates_until, has.updates_until) {
@@ -235,7 +235,11 @@ impl Losses {
                     .extend(Reduction::of(name, Some(had.into()), Some(has.into())));
             }
         }
-        let mut sentences: Vec<_> = self.units.iter().map(Reduction::sentence).collect();
+        let of_unit = |it: &Reduction| match it.after {
+            0 => format!("{}, so applications that need any are refused", it.sentence()),
+            _ => it.sentence(),
+        };
+        let mut sentences: Vec<_> = self.units.iter().map(of_unit).collect();
         for (name, _) in old.ledger.meters_of(id) {
             let Some(had) = old.ledger.balance(id, name) else {
                 continue;

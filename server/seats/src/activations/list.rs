@@ -41,14 +41,15 @@ pub(crate) struct Activation {
 }
 
 impl Activation {
-    pub(super) fn of(row: &Row, surplus: Surplus) -> Self {
+    pub(super) fn of(ledger: &Ledger, row: &Row, surplus: Surplus) -> Self {
+        let end_of_all = ledger.license(row.license).and_then(|it| ledger.usable_until(it));
         let client = row.client.as_deref();
         Self {
             machine: Machine::of(row),
             app: client.and_then(|client| client.app.as_deref()).map(str::to_owned),
             version: client.and_then(|client| client.version.as_deref()).map(str::to_owned),
             permit_until: (row.permit_until < At::MAX).then_some(Timestamp(row.permit_until)),
-            trial_ends_at: row.trial_ends_at.map(Timestamp),
+            trial_ends_at: (row.trial_ends_at).map(|end| Timestamp(end.min(end_of_all.unwrap_or(At::MAX)))),
             is_beyond_seats: surplus.contains(row),
             by_file: row.return_hash.is_some(),
         }
@@ -108,7 +109,7 @@ pub(super) async fn list_activations(
                     row.no,
                     Some(row)
                         .filter(|row| matches(row))
-                        .map(|row| Activation::of(row, beyond)),
+                        .map(|row| Activation::of(ledger, row, beyond)),
                 )
             });
         },

@@ -39,7 +39,13 @@ fn check_has_activations(api: &Api, license: LicenseId) -> Result<(), ApiError> 
 }
 
 fn shown(api: &Api, license: LicenseId, no: ActivationNo) -> Result<Activation, ApiError> {
-    let shown = |ledger: &Ledger| Some(Activation::of(ledger.activation(license, no)?, ledger.surplus(license)));
+    let shown = |ledger: &Ledger| {
+        Some(Activation::of(
+            ledger,
+            ledger.activation(license, no)?,
+            ledger.surplus(license),
+        ))
+    };
     api.cluster().ledger(shown).ok_or_else(|| not_found(Kind::Activation))
 }
 
