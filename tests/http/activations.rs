@@ -338,6 +338,10 @@ async fn each_machine_gets_its_own_trial_and_the_trial_key_reveals_no_other_mach
     };
     extend("2999-01-01").await.expect(200);
     first.check(&server, &permit).await.expect(200);
+    let end_of_all = json!({"expires_at": "2998-01-01"});
+    server.post(&path(&sold, "extend"), end_of_all).await.expect(200);
+    let listed = server.get(&path(&sold, "activations")).await.expect(200);
+    assert!(text(&listed["items"][0]["trial_ends_at"]).starts_with("2998-01-01"));
     extend("2001-01-01").await.expect(200);
     third.acquire(&server, &sold.key, &[]).await.expect(200);
     second.acquire(&server, &sold.key, &[]).await.expect(200);
