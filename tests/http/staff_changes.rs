@@ -250,7 +250,7 @@ async fn a_preview_names_who_loses_access() {
         smaller["sentences"],
         json!([
             "The license of Acme for coditect:pro (2 of 5 seats) goes from 5 seats to 1.",
-            "It has more seats in use than the new limit of 1: 2. They belong to ann-laptop, ben-laptop.",
+            "It has 2 seats in use, but the new limit is 1. They belong to ann-laptop, ben-laptop.",
             "It loses these features, or a part of them: export.",
             "It can no longer spend pages, not even from top-ups.",
         ])

@@ -44,7 +44,7 @@ def test_buyer_adds_a_seat_to_a_given_plan_and_gets_the_announced_allowance(vend
 
 
 def test_buyer_is_warned_that_given_seats_lapse(vendor: Vendor) -> None:
-    sale = vendor.buy(seats=3)
+    sale = vendor.buy(vendor.admin(), seats=3)
     vendor.usher.must("PATCH", f"/licenses/{sale.license}", {"seats": 10})
     assert sale.post("billing/preview", {"seats": 4}).body["license"]["losses"]["sentences"] == [
         "Your license goes from 10 seats to 4.",

@@ -12,6 +12,7 @@ use serde::Serialize;
 use usher_api::counting::{Count, LicenseKind, UNLIMITED, grouped};
 use usher_api::free_plan::sold_end;
 use usher_api::http::page::ROWS_PER_LOCK;
+use usher_api::http::plural::count;
 use usher_api::time_zone::{self, day};
 use utoipa::ToSchema;
 
@@ -169,13 +170,9 @@ impl Losses {
                 self.holders = holders(ledger, id);
             }
             let named = (!self.holders.is_empty()).then(|| format!(". They belong to {}", listed(&self.holders)));
-            let (counted, named) = (
-                if is.has_sessions() { "seats" } else { "computers" },
-                named.unwrap_or_default(),
-            );
-            self.add(format!(
-                "has more {counted} in use than the new limit of {limit}: {in_use}{named}"
-            ));
+            let counted = count(in_use, if is.has_sessions() { "seat" } else { "computer" });
+            let named = named.unwrap_or_default();
+            self.add(format!("has {counted} in use, but the new limit is {limit}{named}"));
         }
         let assigned = ledger.assigned(id);
         if is == LicenseKind::Named && (has.seats() < had.seats() || was != is) && assigned > has.seats() {
