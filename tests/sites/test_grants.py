@@ -227,7 +227,7 @@ def test_a_report_of_an_earlier_period_has_only_the_usage_of_that_period(world: 
     site.usher(f"grant usage --from {start} --to {end} --out usage")
     [total] = vendor.usher("grant import-usage usage")["usage"]["licenses"]
     assert (total["peak"], total["sessions"]) == (3, 1)
-    site.refuses(f"grant usage --from {end} --to {start}", "before `to`")
+    site.refuses(f"grant usage --from {end} --to {start}", "before the end of the period")
 
 
 def test_vendor_and_site_can_each_verify_a_file_and_see_whether_it_is_usable_there(world: World) -> None:
