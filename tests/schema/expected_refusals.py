@@ -103,6 +103,7 @@ EXPECTED = [
     Expected("no endless certificate", "*_plan", "offline_for_seconds", "only with an endless certificate"),
     Expected("the plan has licenses", "change_plan", "seat", "its kind of seat cannot change"),
     Expected("does not match another setting", "change_plan", "*", "^it does not fit the plan's"),
+    Expected("does not match another setting", "*_plan", "offline_start", "^a plan cannot have it together with"),
     Expected("does not match the time offline", "*_plan", "*_seconds", "a machine (that )?runs offline"),
     Expected("does not match the plan", "*_license", "*_seconds", "^each machine's trial ends"),
     Expected("does not match the dates", "*_license", "term_seconds", "^give a term or an end|`term_from` needs"),
