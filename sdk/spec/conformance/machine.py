@@ -49,7 +49,7 @@ class Machine:
 
     def run_offline(self, sdk: Sdk, **options: object) -> Program:
         """Starts a program that does not wait for a server."""
-        return self.run(sdk, None, real_time=False, acquire_timeout=ONE_ROUND, **options)
+        return self.run(sdk, None, real_time=False, **{"acquire_timeout": ONE_ROUND, **options})
 
     def adopt(self, program: Program, *, real_time: bool = False, **options: object) -> Program:
         """Gives a program this machine's options and clocks."""

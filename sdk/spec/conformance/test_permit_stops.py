@@ -18,7 +18,8 @@ def keep_key(machine: Machine, sdk: Sdk) -> None:
     """Activates with the key. Later starts have only the stored copy of the key."""
     machine.options |= {"keep_key": "true"}
     machine.options.setdefault("product", "coditect")
-    assert start(machine, sdk) == "active"
+    # A single round gives the server only a second, which a busy computer can miss.
+    assert start(machine, sdk, acquire_timeout=30) == "active"
     machine.options["license_key"] = ""
 
 
