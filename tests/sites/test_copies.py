@@ -99,6 +99,8 @@ def test_a_restored_site_serves_at_once_and_renews_when_the_vendor_allows_it(wor
     refused(vendor, restored, "restored")
     renew(vendor, restored, "--allow")
     renew(vendor, restored)
+    # Backends name the site by this key.
+    assert restored.usher("key show")["public_key"] == site.usher("key show")["public_key"]
     record = refused(vendor, site, "copied")
     assert record["allowed"] == 1
     assert [refusal["reason"] for refusal in record["refusals"]] == ["copied", "restored"]

@@ -5,7 +5,10 @@ import type { Entitlement } from './seat';
 
 /** What `verifyToken` requires of a token. Pass `productFile`, or else `root` and `product`. */
 export interface Expected {
-  /** The id of your own cluster, which `usher status` prints. */
+  /**
+   * The id of your own cluster, which `usher status` prints. For a backend at a site, it is the site's public key,
+   * which `usher key show` prints there.
+   */
   cluster: string;
   /** The text that `usher product file` prints. */
   productFile?: string | undefined;
@@ -17,7 +20,7 @@ export interface Expected {
   grace?: boolean | undefined;
 }
 
-/** What the vendor's cluster has signed about an application's seat. */
+/** What the cluster has signed about an application's seat. */
 export interface VerifiedToken {
   /** The license's id. All trials of a plan have the same one. */
   license: string;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::SystemTime;
 
-use trust::{ClusterId, Expectations, PermitExpectations, ProductCode, RootSet, UnixSeconds, VerifyError};
+use trust::{ClusterId, Expectations, PermitExpectations, ProductCode, PublicKey, RootSet, UnixSeconds, VerifyError};
 
 use crate::allowance::{explained, whole};
 use crate::clock::{minute, moment, seconds, wall};
@@ -13,25 +13,62 @@ use crate::product_file::ProductFile;
 use crate::seat::Entitlement;
 use crate::settings::read_roots;
 
-const USE_OWN_SERVER: &str = "Use a license of the vendor's own server.";
+/// The cluster whose tokens a backend accepts.
+#[derive(Debug, Clone)]
+enum Trusted {
+    /// A cluster that a root has certified directly.
+    Id(ClusterId),
+    /// The cluster that signs with this key. Only this identifies a site, because a site chooses its own id.
+    Key(PublicKey),
+}
+
+impl Trusted {
+    fn parse(text: &str) -> Result<Self, Error> {
+        let trusted = text.parse().map(Self::Id).or_else(|_| text.parse().map(Self::Key));
+        trusted.map_err(|_| {
+            Error::configuration(
+                "cluster is neither a cluster's id nor a public key. Pass the clu_… that `usher status` prints, \
+                 or at a site the public key that `usher key show` prints.",
+            )
+        })
+    }
+
+    /// Refuses a verified token of another cluster. `issuer` is the token's `iss`.
+    fn check(&self, token: &str, issuer: &ClusterId) -> Result<(), Error> {
+        let cause = match self {
+            Self::Id(id) if issuer == id => return Ok(()),
+            Self::Id(id) => format!("not from {id}"),
+            Self::Key(key) if is_signed_by(token, key) => return Ok(()),
+            Self::Key(key) => format!("and is not signed by the key {key}"),
+        };
+        Err(foreign(format!("The token is from the cluster {issuer}, {cause}.")))
+    }
+}
+
+fn is_signed_by(token: &str, key: &PublicKey) -> bool {
+    trust::read_session_signed_by(token, key).is_ok() || trust::is_permit_signed_by(token, key)
+}
+
+fn foreign(message: impl Into<String>) -> Error {
+    Error::signature(message).with_remedy("Use a license of the server that this backend trusts.")
+}
 
 /// What [`verify_token`] requires of a token. Make it once, when your backend starts.
 #[derive(Debug, Clone)]
 pub struct Expected {
-    cluster: ClusterId,
+    cluster: Trusted,
     roots: RootSet,
     product: ProductCode,
     accepts_grace: bool,
 }
 
 impl Expected {
-    /// `cluster` is the id of your own cluster, which `usher status` prints. `root` is the text or the path of your
-    /// `vendor-root.json`, and `product` your product's code.
+    /// `cluster` is the id of your own cluster, which `usher status` prints. For a backend at a site, it is the site's
+    /// public key, which `usher key show` prints there. `root` is the text or the path of your `vendor-root.json`, and
+    /// `product` your product's code.
     pub fn new(cluster: &str, root: &str, product: &str) -> Result<Self, Error> {
         Ok(Self {
-            cluster: pasted::name(cluster).parse().map_err(|_| {
-                Error::configuration("cluster is not a cluster's id. Pass the clu_… that `usher status` prints.")
-            })?,
+            cluster: Trusted::parse(pasted::name(cluster))?,
             roots: read_roots("root", root)?,
             product: pasted::name(product)
                 .parse()
@@ -54,7 +91,7 @@ impl Expected {
     }
 }
 
-/// What the vendor's cluster has signed about an application's seat.
+/// What the cluster has signed about an application's seat.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct VerifiedToken {
@@ -103,10 +140,12 @@ struct Genuine {
 /// A token stays valid until its end, even after a release, a deactivation or a revocation. For a permit, that can be
 /// weeks or forever.
 pub fn verify_token(token: &str, chain: &[impl AsRef<str>], expected: &Expected) -> Result<VerifiedToken, Error> {
-    // A site's operator can sign any claims, and its certificate can have the id of the vendor's cluster.
-    if chain.len() > 1 {
-        let message = "The chain has more than one certificate. Tokens of sites are not accepted.";
-        return Err(Error::signature(message).with_remedy(USE_OWN_SERVER));
+    // A site's operator can sign any claims, and its certificate can have the id of any other cluster.
+    if matches!(expected.cluster, Trusted::Id(_)) && chain.len() > 1 {
+        return Err(foreign(
+            "The chain has more than one certificate, as that of a site has. \
+             If this backend runs at the site, set cluster to the site's public key.",
+        ));
     }
     let now = whole(wall());
     let genuine = if trust::read_permit_unverified(token).is_ok() {
@@ -119,11 +158,7 @@ pub fn verify_token(token: &str, chain: &[impl AsRef<str>], expected: &Expected)
         _ => Error::signature(format!("The token is not valid: {error}."))
             .with_remedy("The application must send the seat's token and chain unchanged."),
     })?;
-    if genuine.cluster != expected.cluster {
-        let (found, cluster) = (&genuine.cluster, &expected.cluster);
-        let message = format!("The token is from the cluster {found}, not from {cluster}.");
-        return Err(Error::signature(message).with_remedy(USE_OWN_SERVER));
-    }
+    expected.cluster.check(token, &genuine.cluster)?;
     if genuine.token.product != expected.product.as_str() {
         let (found, product) = (&genuine.token.product, &expected.product);
         let message = format!("The token is for the product {found}, not for {product}.");

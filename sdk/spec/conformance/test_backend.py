@@ -50,7 +50,7 @@ OF_SITE = [*CHAIN, certificate(SITE, OWN, sub="clu_site", path=0)]
 OF_NAMESAKE = [*CHAIN, certificate(SITE, OWN, path=0)]
 OF_OTHER_CLUSTER = [certificate(NEXT, sub="clu_other")]
 CHANGED = ".".join([*token(lic="lic_2").split(".")[:2], token().split(".")[2]])
-INVALID, NO_SITES = "SIGNATURE_INVALID", "Tokens of sites are not accepted"
+INVALID, NO_SITES = "SIGNATURE_INVALID", "set cluster to the site's public key"
 
 ACCEPTED = {
     "a session token": (token(), CHAIN),
@@ -93,6 +93,44 @@ REFUSED: dict[str, tuple[object, object, str, str]] = {
     "a chain of numbers": (token(), [7], INVALID, "chain"),
 }
 
+# A backend at a site names the site by its public key.
+SITE_KEY = SITE.jwk["x"]
+OF_SITE_NAMESAKE = [*CHAIN, certificate(NEXT, OWN, sub="clu_site", path=0)]
+OTHER_KEY = f"not signed by the key {SITE_KEY}"
+
+
+def of_site(typ: str = SESSION, key: Key = SITE, **changes: object) -> str:
+    return token(typ, key, iss="clu_site", **changes)
+
+
+ACCEPTED_AT_SITE = {
+    "a session token": (of_site(), OF_SITE),
+    "a session token 2": (of_site(SESSION_2), OF_SITE),
+    "a permit": (of_site(PERMIT), OF_SITE),
+    "a grant of another issuer": (of_site(), [certificate(NEXT), certificate(SITE, NEXT, sub="clu_site", path=0)]),
+}
+REFUSED_AT_SITE: dict[str, tuple[object, object, str, str]] = {
+    "a site with this site's id": (of_site(key=NEXT), OF_SITE_NAMESAKE, INVALID, OTHER_KEY),
+    "the permit of such a site": (of_site(PERMIT, NEXT), OF_SITE_NAMESAKE, INVALID, OTHER_KEY),
+    "such a site with this site's chain": (of_site(key=NEXT), OF_SITE, INVALID, NEXT.kid),
+    "the vendor": (token(), CHAIN, INVALID, OTHER_KEY),
+    "the vendor's endless permit": (token(PERMIT, exp=None), ENDLESS, INVALID, OTHER_KEY),
+    "a site that certifies itself": (of_site(), [*CHAIN, certificate(SITE, SITE, sub="clu_site")], INVALID, SITE.kid),
+    "an issuer that may not certify sites": (of_site(), [certificate(path=0), OF_SITE[1]], INVALID, "chain[0]"),
+    "an ended grant": (
+        of_site(exp=PAST, gex=PAST),
+        [*CHAIN, certificate(SITE, OWN, sub="clu_site", path=0, exp=PAST)],
+        INVALID,
+        "has expired",
+    ),
+    "another product": (of_site(aud="paint"), OF_SITE, "WRONG_PRODUCT", "paint, not for studio"),
+    "an expired token": (of_site(exp=PAST), OF_SITE, "SESSION_EXPIRED", "expired at"),
+    "an oversize chain": (of_site(), OF_SITE * 250, INVALID, "chain[0]"),
+}
+# The value of `cluster`, and what such a backend accepts and refuses.
+BACKENDS = {"clu_own": (ACCEPTED, REFUSED), SITE_KEY: (ACCEPTED_AT_SITE, REFUSED_AT_SITE)}
+each_backend = pytest.mark.parametrize("cluster", BACKENDS, ids=["vendor", "site"])
+
 Verify = Callable[..., Json]
 
 
@@ -119,14 +157,25 @@ def test_a_backend_gets_the_claims(verify: Verify) -> None:
     assert verify(token(SESSION_2, use={"cores": 8}), CHAIN) == claims | of_session
     assert verify(token(PERMIT, trial=True), CHAIN) == claims | of_trial
     assert verify(token(PERMIT, exp=None), ENDLESS)["expires_at"] is None
-    for name, sent in ACCEPTED.items():
-        assert "error" not in verify(*sent), name
 
 
-def test_a_backend_refuses_with_the_cause(verify: Verify) -> None:
-    for name, (text, chain, code, words) in REFUSED.items():
-        error = verify(text, chain).get("error", {})
+@each_backend
+def test_a_backend_accepts_only_its_cluster_and_names_the_cause(verify: Verify, cluster: str) -> None:
+    accepted, refused = BACKENDS[cluster]
+    for name, sent in accepted.items():
+        assert "error" not in verify(*sent, cluster=cluster), name
+    for name, (text, chain, code, words) in refused.items():
+        error = verify(text, chain, cluster=cluster).get("error", {})
         assert (error.get("code"), words in error.get("message", "")) == (code, True), f"{name}: {error}"
+
+
+def test_only_its_public_key_names_a_site(verify: Verify) -> None:
+    assert verify(of_site(), OF_SITE, cluster=f' "{SITE_KEY}"\n')["license"] == "lic_1"
+    assert NO_SITES in verify(of_site(), OF_SITE, cluster="clu_site")["error"]["message"]
+    assert verify(token(key=SITE), OF_NAMESAKE, cluster=OWN.jwk["x"])["error"]["code"] == INVALID
+    for mistake in (SITE_KEY[:-1], "A" * 43, "ö" * 43):
+        error = verify(of_site(), OF_SITE, cluster=mistake)["error"]
+        assert (error["code"], "`usher key show`" in error["message"]) == ("CONFIGURATION", True), error
 
 
 def test_a_backend_may_accept_the_grace(verify: Verify) -> None:
@@ -141,18 +190,19 @@ def test_a_backend_must_name_its_cluster_root_and_product(verify: Verify) -> Non
         assert (error["code"], name in error["message"]) == ("CONFIGURATION", True), error
 
 
-def test_the_recipe_decides_like_the_sdks() -> None:
-    recipe = run_example(1)["verify"]
-    for name, sent in ACCEPTED.items():
-        assert recipe(*sent, ROOTS, "clu_own", "studio")["lic"] == "lic_1", name
-    accepted = []
-    for name, (text, chain, *_) in REFUSED.items():
+@each_backend
+def test_the_recipe_decides_like_the_sdks(cluster: str) -> None:
+    recipe, (accepted, refused) = run_example(1)["verify"], BACKENDS[cluster]
+    for name, sent in accepted.items():
+        assert recipe(*sent, ROOTS, cluster, "studio")["lic"] == "lic_1", name
+    wrongly_accepted = []
+    for name, (text, chain, *_) in refused.items():
         try:
-            recipe(text, chain, ROOTS, "clu_own", "studio")
+            recipe(text, chain, ROOTS, cluster, "studio")
         except Exception:
             continue
-        accepted.append(name)
-    assert accepted == []
+        wrongly_accepted.append(name)
+    assert wrongly_accepted == []
 
 
 def real_seats(machine: Machine, vendor: Vendor) -> Iterator[tuple[str, Json]]:

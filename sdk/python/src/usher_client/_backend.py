@@ -12,9 +12,10 @@ from typing import Mapping, Optional, Sequence, Tuple, Union
 from . import _pasted
 from ._claims import Entitlement, PermitClaims, SessionClaims
 from ._dates import minute, utc
+from ._ed25519 import PublicKey
 from ._entitlements import is_on
 from ._errors import ConfigurationError, LicenseExpired, PermitExpired, SessionEnded, SignatureInvalid, WrongProduct
-from ._jws import PERMIT_TYP, has_typ
+from ._jws import PERMIT_TYP, has_kid, has_typ
 from ._product_file import parse_product_file
 from ._root_file import Root, read_roots
 from ._strict_json import refuse
@@ -22,11 +23,15 @@ from ._trust import Roots, verify, verify_permit
 
 _Claims = Union[SessionClaims, PermitClaims]
 _SEND_BOTH = "The application must send seat.token and seat.chain unchanged."
+_NO_SITES = (
+    "The chain has more than one certificate, as that of a site has. "
+    "If this backend runs at the site, set cluster to the site's public key."
+)
 
 
 @dataclass(frozen=True)
 class VerifiedToken:
-    """What the vendor's cluster has signed about an application's seat."""
+    """What the cluster has signed about an application's seat."""
 
     license: str
     """The license's id. All trials of a plan have the same one."""
@@ -63,23 +68,26 @@ def verify_token(
 ) -> VerifiedToken:
     """Verify the `seat.token` and `seat.chain` that an application has sent, without a network or a state folder.
 
-    `cluster` is the id of your own cluster, which `usher status` prints. Pass `product_file`, or else `root` and
-    `product`. With `grace`, a session token is accepted until its offline grace ends.
+    `cluster` is the id of your own cluster, which `usher status` prints. For a backend at a site, it is the site's
+    public key, which `usher key show` prints there. Pass `product_file`, or else `root` and `product`. With `grace`, a
+    session token is accepted until its offline grace ends.
 
     A token stays valid until its end, even after a release, a deactivation or a revocation. For a permit, that can be
     weeks or forever. Raises `ConfigurationError` for a wrong setting, and another `UsherError` for a refused token.
     """
     cluster = _pasted.name(cluster) if isinstance(cluster, str) else ""
-    if not re.fullmatch(r"clu_[0-9a-z]{1,64}", cluster):
-        raise ConfigurationError("cluster is not a cluster's id. Pass the clu_… that `usher status` prints.")
+    key = _named_key(cluster)
     roots, product = _pinned(product_file, root, product)
-    # A site's operator can sign any claims, and its certificate can have the id of the vendor's cluster.
-    if isinstance(chain, (list, tuple)) and len(chain) > 1:
-        raise _foreign("The chain has more than one certificate. Tokens of sites are not accepted.")
+    # A site's operator can sign any claims, and its certificate can have the id of any other cluster.
+    if key is None and isinstance(chain, (list, tuple)) and len(chain) > 1:
+        raise _foreign(_NO_SITES)
     now = time.time()
     claims = _signed(token, chain, roots, now)
-    if claims.iss != cluster:
+    if key is None and claims.iss != cluster:
         raise _foreign(f"The token is from the cluster {claims.iss}, not from {cluster}.")
+    # The token has been verified, so its header names the key that signed it.
+    if key is not None and not has_kid(token or "", key.kid):
+        raise _foreign(f"The token is from the cluster {claims.iss}, and is not signed by the key {cluster}.")
     if claims.aud != product:
         raise WrongProduct(f"The token is for the product {claims.aud}, not for {product}.")
     end = claims.gex if grace and isinstance(claims, SessionClaims) else claims.exp
@@ -98,6 +106,19 @@ def verify_token(
         issued_at=utc(claims.iat),
         expires_at=None if end is None else utc(end),
     )
+
+
+def _named_key(cluster: str) -> Optional[PublicKey]:
+    """Return the key if `cluster` is a public key, and None if it is an id."""
+    if re.fullmatch(r"clu_[0-9a-z]{1,64}", cluster):
+        return None
+    key = PublicKey.from_x(cluster)
+    if key is None:
+        raise ConfigurationError(
+            "cluster is neither a cluster's id nor a public key. Pass the clu_… that `usher status` prints, "
+            "or at a site the public key that `usher key show` prints."
+        )
+    return key
 
 
 def _pinned(product_file: Optional[str], root: Optional[Root], product: Optional[str]) -> Tuple[Roots, str]:
@@ -126,7 +147,9 @@ def _signed(token: object, chain: object, roots: Roots, now: float) -> _Claims:
 
 
 def _foreign(message: str) -> SignatureInvalid:
-    return SignatureInvalid(message, reason="other_cluster", remedy="Use a license of the vendor's own server.")
+    return SignatureInvalid(
+        message, reason="other_cluster", remedy="Use a license of the server that this backend trusts."
+    )
 
 
 def _ended(claims: _Claims, end: int) -> Exception:

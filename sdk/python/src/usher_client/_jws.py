@@ -7,6 +7,7 @@ decoded only after the signature was verified.
 from __future__ import annotations
 
 import re
+from typing import Optional
 
 from ._ed25519 import PublicKey, decode
 from ._frozen import frozen
@@ -68,9 +69,19 @@ class Unverified:
 
 def has_typ(encoded: str, typ: str) -> bool:
     """Return whether a text is short enough for `typ`, and its header names it. Nothing is verified."""
-    parts = encoded.split(".") if len(encoded.encode("utf-8", "surrogatepass")) <= BYTES_MAX[typ] else []
-    match = _HEADER.fullmatch(decode(parts[0]) or b"") if len(parts) == 3 else None
+    match = _header(encoded) if len(encoded.encode("utf-8", "surrogatepass")) <= BYTES_MAX[typ] else None
     return match is not None and match.group(1) == typ.encode("ascii")
+
+
+def has_kid(encoded: str, kid: str) -> bool:
+    """Return whether the header of a text names this key as its signer. Nothing is verified."""
+    match = _header(encoded)
+    return match is not None and match.group(2) == kid.encode("ascii")
+
+
+def _header(encoded: str) -> Optional[re.Match[bytes]]:
+    parts = encoded.split(".")
+    return _HEADER.fullmatch(decode(parts[0]) or b"") if len(parts) == 3 else None
 
 
 def _is_utf8(raw: bytes) -> bool:
