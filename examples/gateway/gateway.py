@@ -1,8 +1,8 @@
 """A model gateway: it verifies the application's token, and spends from its license's meter. See README.md."""
 
-import contextlib
 import json
 import os
+import ssl
 import sys
 import time
 import urllib.error
@@ -20,6 +20,7 @@ ANSWER_TOKENS_MAX = 100
 BODY_BYTES_MAX = 1 << 20
 PAUSES_SECONDS = (0, 0.5, 2, 5)
 PRODUCT_FILE = Path(os.environ["PRODUCT_FILE"]).read_text(encoding="utf-8")
+TLS = ssl.create_default_context(cafile=os.environ.get("USHER_CACERT"))
 
 
 class Refusal(Exception):
@@ -41,13 +42,16 @@ def call(path: str, body: Json) -> Json:
     request = urllib.request.Request(f"{os.environ['USHER_URL']}/api/v1{path}", json.dumps(body).encode(), headers)
     for pause in PAUSES_SECONDS:
         time.sleep(pause)
-        with contextlib.suppress(OSError, ValueError):
+        try:
             try:
-                with urllib.request.urlopen(request, timeout=10) as answer:
+                with urllib.request.urlopen(request, timeout=10, context=TLS) as answer:
                     return dict(json.load(answer))
             except urllib.error.HTTPError as error:
                 if error.code < 500 and error.code != 429:
                     raise Refusal(json.load(error)) from None
+                raise
+        except (OSError, ValueError) as error:
+            print(f"{request.full_url} failed: {error}", file=sys.stderr)
     raise Refusal({"status": 503, "code": "UNAVAILABLE", "detail": "The license server does not answer."})
 
 
