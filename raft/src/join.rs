@@ -96,6 +96,29 @@ pub fn join_secret_hash(secret: &[u8; 16]) -> SecretHash {
     )
 }
 
+/// Stands for a node's name in [`Joiner::replaces`], because a new node cannot look up numbers. No node has such a number,
+/// so a release that does not know these refuses the join, instead of admitting a node that replaces none.
+pub fn number_for_name(name: &str) -> NodeId {
+    let hash = Sha256::digest(name);
+    NodeId::new(u64::from_be_bytes(std::array::from_fn(|at| hash[at])) | (1 << 63))
+}
+
+/// Resolves the node that a request wants to replace. `joining` is the key of the new node, which can have the same name,
+/// and is a member already if the request is repeated.
+fn replaced(ledger: &Ledger, wanted: NodeId, joining: &SecretHash) -> Result<NodeId, String> {
+    let members = ledger
+        .nodes()
+        .filter(|it| it.removed_at.is_none() && it.spki != *joining);
+    let mut named = members.filter(|it| number_for_name(&it.name) == wanted);
+    match (named.next(), named.next()) {
+        (Some(one), Some(other)) => Err(format!(
+            "the nodes {} and {} are both named {}; give the number of the one to replace",
+            one.id, other.id, one.name
+        )),
+        (found, _) => Ok(found.map_or(wanted, |node| node.id)),
+    }
+}
+
 /// The cluster's side: admits new nodes.
 pub(crate) struct Admissions {
     pub(crate) cluster: ClusterId,
@@ -135,6 +158,8 @@ impl Admissions {
             let why = "that node is sealed; unseal it, or join through another node";
             return Err(JoinReply::NotNow(why.to_owned()));
         }
+        let resolve = |wanted| self.machine.ledger(|ledger| replaced(ledger, wanted, &spki));
+        let replaces = request.replaces.map(resolve).transpose().map_err(refused)?;
         let node = NewNode {
             name: request.name.as_str().into(),
             peer_address: request.peer_address.as_str().into(),
@@ -145,7 +170,7 @@ impl Admissions {
             token: request.token,
             secret,
             node,
-            replaces: request.replaces,
+            replaces,
         };
         // No request id is needed: the token's row stores which node it admitted, and a repeated request must present
         // the secret again.

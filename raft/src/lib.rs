@@ -104,7 +104,7 @@ pub use feed::{SessionChanges, SessionUpdate};
 pub use fence::{Exclusion, Notice};
 pub use holds::{HOLD_BOUNDS, HoldCounts, Holder};
 pub use identity::{Authority, Identity, IdentityError, NodeKey};
-pub use join::{JoinError, JoinToken, Joiner, ParseJoinTokenError, join, join_secret_hash};
+pub use join::{JoinError, JoinToken, Joiner, ParseJoinTokenError, join, join_secret_hash, number_for_name};
 pub use members::VOTERS_TARGET;
 pub use node::{Cluster, Node, NodeConfig, PrepareError, RemovalError, StartError, StopRisk, Tuning, prepare};
 pub use propose::{Beat, Beats};

@@ -30,7 +30,7 @@ use super::{Answered, parse, seal};
 #[command(after_help = "\
 Examples:
   usher join usher-1.example:4601 --token-file join-token --data /var/lib/usher
-  usher join usher-1.example:4601 --token usher-join-1.… --replace 3     replaces the lost node 3")]
+  usher join usher-1.example:4601 --token usher-join-1.… --replace usher-3     replaces that lost node")]
 pub(super) struct Join {
     /// The peer port of any node of the cluster
     #[arg(value_name = "HOST:PORT", value_parser = Address::parse)]
@@ -44,9 +44,9 @@ pub(super) struct Join {
     #[arg(long, value_name = "FILE", value_parser = parse::path())]
     token_file: Option<PathBuf>,
 
-    /// The number of the node to replace, for example after a disk failure
-    #[arg(long, value_name = "ID", value_parser = node_number)]
-    replace: Option<u64>,
+    /// The number or the name of the node to replace, for example after a disk failure
+    #[arg(long, value_name = "NODE")]
+    replace: Option<String>,
 
     #[command(flatten)]
     settings: Settings,
@@ -79,7 +79,7 @@ impl Join {
             name: config.node_name(),
             peer_address: peer.to_string(),
             api_url: api.to_string(),
-            replaces: self.replace.map(NodeId::new),
+            replaces: self.replace.as_deref().map(node_number),
         };
         let platform = Platform::system(Arc::new(Directory::open(&data)?));
         let admitted = join_in(
@@ -119,12 +119,10 @@ impl Join {
     }
 }
 
-/// Parses the argument of `--replace`. It must be a number, because a machine that has not joined yet cannot look up a
-/// node's name.
-fn node_number(text: &str) -> Result<u64, &'static str> {
-    pasted::name(text)
-        .parse()
-        .map_err(|_| "expected the node's number, from the column NODE of `usher status`")
+/// Reads the argument of `--replace`. An argument of digits is always a number, never a name.
+fn node_number(text: &str) -> NodeId {
+    let text = pasted::name(text);
+    text.parse().map_or_else(|_| raft::number_for_name(text), NodeId::new)
 }
 
 /// Adds the next step to an error.
@@ -138,8 +136,8 @@ fn explained(error: anyhow::Error) -> anyhow::Error {
             "create a new token with `usher cluster join-token` on the cluster"
         }
         Some(JoinError::Refused(why)) if *why == (Rejection::NotFound { kind: Kind::Node }).to_string() => {
-            "`usher status` on the cluster shows the numbers of its nodes. Give --replace the number of a lost node that \
-             is listed there, or omit it if there is none. The token can still be used"
+            "`usher status` on the cluster shows the numbers of its nodes. Give --replace the number or name of a lost \
+             node that is listed there, or omit it if there is none. The token can still be used"
         }
         _ => return error,
     };
