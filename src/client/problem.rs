@@ -139,6 +139,10 @@ impl Problem {
         // line.
         let is_detail = |Field { field, problem }: &Field| self.detail == Some(format!("{field}: {problem}"));
         let detail = self.detail.clone().filter(|_| !self.fields.iter().any(is_detail));
+        // The title of a conflict fits many unrelated errors, and only the detail says which one this is.
+        if self.code == "CONFLICT" && detail.is_some() {
+            lines.clear();
+        }
         lines.extend(detail.clone());
         let is_repeated = |problem: &str| detail.as_ref().is_some_and(|detail| detail.contains(problem));
         let fields = self.fields.iter().filter(|field| !is_repeated(&field.problem));

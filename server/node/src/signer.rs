@@ -361,9 +361,10 @@ pub fn is_dated_after(certified_from: At, at: At) -> bool {
 /// What the operator of a cluster without a certificate must do.
 pub fn how_to_certify(cluster: &dyn std::fmt::Display, key: trust::PublicKey) -> String {
     format!(
-        "The cluster has no certificate yet, so it grants no seats. Where the root key is, run `usher key certify \
-         --root-key vendor-root.key.json --cluster {cluster} --public-key {key}`. Install the result on one node with `usher key \
-         install`. A site asks its vendor with `usher grant request` instead."
+        "The cluster has no certificate yet, so it grants no seats. If it is a customer's site, ask the vendor for a \
+         grant with `usher grant request`. If it is the vendor's, run `usher key certify --root-key vendor-root.key.json \
+         --cluster {cluster} --public-key {key}` where the root key is, and install the result on one node with `usher key \
+         install`."
     )
 }
 
