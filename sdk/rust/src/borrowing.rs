@@ -137,6 +137,7 @@ impl Borrowing {
         let mut facts = json!({
             "hardware_id": verifier.hardware_id,
             "hostname": shown(&system::host_name()),
+            "system_user": shown(&system::user_name().unwrap_or_default()),
             "return_hash": hash,
             "protocol": 2,
             "hardware": verifier.parts.header(),

@@ -36,6 +36,7 @@ from ._root_file import Root, read_roots
 from ._settings import Urls, find_key, read_license, read_servers, read_state_dir, shown, unless_trial
 from ._system_files import require_administrator, system_directory
 from ._tls import Authorities
+from ._use import account_name
 from ._variables import argument
 
 # How many recent return codes are stored, so that they can be shown again.
@@ -117,6 +118,7 @@ class Borrowing:
         facts = {
             "hardware_id": self._verifier.hardware_id,
             "hostname": shown(socket.gethostname()),
+            "system_user": shown(account_name() or ""),
             "return_hash": _return_hash(code),
             "protocol": 2,
             "hardware": self._machine.parts.header,
