@@ -124,7 +124,8 @@ Example:
     #[command(after_help = "\
 Examples:
   usher person erase ann@example.com
-  usher person erase ann@example.com --yes")]
+  usher person erase ann@example.com --yes
+  usher person erase ann --yes                   at a site: an account name in the operating system")]
     Erase {
         #[command(flatten)]
         which: Which,

@@ -118,7 +118,7 @@ struct File {
     variable_prefix: Option<String>,
 }
 
-fn variable_prefix(text: &str) -> Result<String, &'static str> {
+pub(super) fn variable_prefix(text: &str) -> Result<String, &'static str> {
     let is_plain = |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'_';
     let fits = (1..=32).contains(&text.len()) && text.bytes().all(is_plain);
     fits.then(|| text.to_owned())

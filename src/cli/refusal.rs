@@ -55,7 +55,7 @@ Examples:
 
 #[derive(Debug, Args)]
 struct List {
-    /// Only refusals of this license
+    /// Only refusals of this license or pool
     #[arg(long)]
     license: Option<String>,
 
@@ -156,7 +156,7 @@ impl Noun {
                 let reason = list.reason.and_then(|reason| reason.to_possible_value());
                 let reason = reason.map(|reason| reason.get_name().to_owned());
                 let call = api::list_refusals()
-                    .with("license", list.license)
+                    .with("license", super::license::which::filter(&client, list.license).await?)
                     .with("customer", list.customer)
                     .with("host", list.host)
                     .with("reason", reason)

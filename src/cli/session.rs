@@ -6,6 +6,7 @@ use serde_json::json;
 use super::Answered;
 use super::cells::{cell, minute, span, state, text};
 use super::connection::Connection;
+use super::license::which;
 use super::listing::{Paging, all_items};
 use super::output::{Cell, Output, remark};
 use super::resource::Kind;
@@ -39,8 +40,8 @@ Examples:
   usher session list --search ann
   usher session list --all -o json")]
     List {
-        /// Only sessions of this license
-        #[arg(long, value_name = "ID")]
+        /// Only sessions of this license or pool
+        #[arg(long, value_name = "LICENSE")]
         license: Option<String>,
 
         /// Only sessions with this text in their user, project, host, instance or application
@@ -84,8 +85,8 @@ If no node answers, the command tries again until --timeout.")]
         #[arg(value_parser = instance)]
         instance: String,
 
-        /// The license that the job has used
-        #[arg(long, value_name = "ID")]
+        /// The license or pool that the job has used
+        #[arg(long, value_name = "LICENSE")]
         license: String,
     },
 }
@@ -113,6 +114,7 @@ pub(super) async fn revoke_all(
 }
 
 async fn end_job(client: &Client, output: Output, license: &str, instance: &str) -> Answered {
+    let license = &*which::id_of(client, license).await?;
     // Tickets end first, because a freed seat could otherwise go to one of the job's tickets. If a node refuses to end
     // them, the sessions are still ended.
     let tickets = match super::license::end_tickets(client, license, instance).await {
@@ -149,7 +151,7 @@ fn instance(text: &str) -> Result<String, String> {
 const KIND: Kind<Session> = Kind {
     columns: &[
         ("SESSION", |item| cell(item.session())),
-        ("LICENSE", |item| cell(item.license())),
+        ("LICENSE", |item| cell(item.pool().unwrap_or_else(|| item.license()))),
         ("USER", |item| cell(item.user().email().or_else(|| item.system_user()))),
         ("HOST", |item| cell(item.client().hostname())),
         ("INSTANCE", |item| cell(item.client().instance())),
@@ -165,6 +167,7 @@ const KIND: Kind<Session> = Kind {
         ("status", |item| state(item.status())),
         ("reason", |item| cell(item.reason())),
         ("license", |item| cell(item.license())),
+        ("pool", |item| cell(item.pool())),
         ("user", |item| cell(item.user().email())),
         ("system user", |item| cell(item.system_user())),
         ("project", |item| cell(item.project())),
@@ -202,6 +205,7 @@ impl Noun {
                 search,
                 paging,
             } => {
+                let license = which::filter(&client, license).await?;
                 let call = api::list_sessions()
                     .with("license", license.as_ref())
                     .with("search", search);

@@ -192,6 +192,7 @@ impl Fixture {
             }),
             "FreedLicense" => json!({"license": self.sold.license}),
             "NewPool" => json!({"name": "New", "plan": "pro", "seats": 1, "units": {"cores": 1}}),
+            "RemovedUsersChange" => json!({"names": ["ann"], "removed": true}),
             "NewUsageReport" => json!({"from": "2020-01-01", "to": "2020-02-01"}),
             "KeyCheck" => json!({"license_key": self.sold.key, "with_use": true}),
             "MachinesRequest" => json!({"license_key": self.sold.key}),

@@ -112,6 +112,8 @@ EXPECTED = [
     Expected("one of two", "extend_license", "*", "^missing; give a date|^give this or"),
     Expected("not one change", "preview_*_change", "body", "^give exactly one change"),
     Expected("needs a unit", "*", "step", "^only with `unit`"),
+    Expected("invalid period", "get_site_chargeback", "month", "^expected this month or an earlier one"),
+    Expected("several names", "change_removed_users", "names", "^give each name separately|^expected 1 to 255"),
     Expected("invalid period", "report_site_usage", "*", "^expected a start |^this site keeps its history only"),
     Expected("no duration", "extend_license", "by", "^it is not a duration|^it has no clear unit|a later end$"),
     Expected("not later", "extend_license", "expires_at", "^the license('s term| already ends| never ends)"),

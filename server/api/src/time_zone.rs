@@ -1,5 +1,7 @@
 //! The vendor's time zone, in which the dates of licenses begin and end. The ledger stores only timestamps.
 
+use std::fmt;
+
 use jiff::civil::Date;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use ledger::Ledger;
@@ -50,6 +52,34 @@ impl Api {
     /// The vendor's zone.
     pub fn time_zone(&self) -> TimeZone {
         self.cluster().ledger(of)
+    }
+}
+
+/// A month of the calendar, written as `2027-01`.
+#[derive(Debug, Clone, Copy)]
+pub struct Month(Date);
+
+impl Month {
+    /// The month of a timestamp in `zone`.
+    pub fn of(at: At, zone: &TimeZone) -> Self {
+        Self(day(at, zone).first_of_month())
+    }
+
+    pub fn parse(text: &str) -> Option<Self> {
+        let first = format!("{text}-01").parse().ok();
+        first.filter(|_| text.len() == "2027-01".len()).map(Self)
+    }
+
+    /// When this month and the next one begin in `zone`; `None` outside the ledger's range of time.
+    pub fn bounds(self, zone: &TimeZone) -> Option<(At, At)> {
+        let start = |day: Date| Some(Timestamp::try_from(zone.to_timestamp(day.into()).ok()?).ok()?.0);
+        Some((start(self.0)?, start(self.0.last_of_month().tomorrow().ok()?)?))
+    }
+}
+
+impl fmt::Display for Month {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:04}-{:02}", self.0.year(), self.0.month())
     }
 }
 

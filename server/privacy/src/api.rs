@@ -27,7 +27,7 @@ use utoipa::ToSchema;
 
 use crate::page::{Cursor, PersonalData};
 use crate::records::Records;
-use crate::rows::Rows;
+use crate::rows::{Rows, is_removed_by};
 use crate::subject::Subject;
 use crate::{erase, export};
 
@@ -47,7 +47,7 @@ pub fn routes() -> Routes<Api> {
 struct ErasureRequest {
     /// The id or reference of a customer. This includes its people.
     customer: Option<Handle>,
-    /// The id or the e-mail address of a person, who need not have an account.
+    /// The id or the e-mail address of a person, who need not have an account. At a site, also an account name.
     person: Option<Handle>,
 }
 
@@ -57,7 +57,7 @@ struct ErasureRequest {
 struct PersonalDataRequest {
     /// The id or reference of a customer. This includes its people.
     customer: Option<Handle>,
-    /// The id or the e-mail address of a person, who need not have an account.
+    /// The id or the e-mail address of a person, who need not have an account. At a site, also an account name.
     person: Option<Handle>,
     /// The `next_cursor` of the previous page.
     cursor: Option<Handle>,
@@ -90,7 +90,7 @@ async fn named(api: &Api, customer: Option<&str>, person: Option<&str>) -> Resul
     api.cluster().barrier().await?;
     match (customer, person) {
         (Some(customer), None) => api.cluster().ledger(|ledger| Subject::customer(ledger, customer)),
-        (None, Some(person)) => Subject::person(person),
+        (None, Some(person)) => api.cluster().ledger(|ledger| Subject::person(ledger, person)),
         _ => Err(ApiError::field("customer", "send either this or `person`")),
     }
 }
@@ -273,6 +273,9 @@ async fn notes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> 
         let tokens = ledger.api_tokens(None).filter(stops);
         notes.extend(tokens.map(|token| format!("The API token {} stops working ({}).", token.name, token.id)));
     });
+    if rows.rules.iter().any(|row| is_removed_by(api, whose, row)) {
+        notes.push("This is a removed user. Once the name is erased, the rules no longer deny it.".to_owned());
+    }
     if !records.thinned.is_empty() {
         notes.push("Reports lose the erased sessions and refusals. The hourly usage for invoices stays.".to_owned());
     }

@@ -19,7 +19,8 @@ use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::problem::ApiError;
 use usher_billing::wanted::Block;
-use usher_node::personal::{Whose, record_thinned};
+use usher_licenses::sharing::removed_users::RemovedUser;
+use usher_node::personal::{self, Whose, record_thinned};
 use usher_people::sign_up;
 
 use crate::export::notes;
@@ -52,6 +53,7 @@ pub(crate) async fn run(
     }
     api.cluster().barrier().await?;
     sign_up::personal::erase(&worker, whose).await?;
+    personal::erase::<RemovedUser>(&worker, whose).await?;
     usher_notices::personal::erase(&worker, whose).await?;
     records.read(api, |_| false).await?;
     record_thinned(&worker, &records.thinned, worker.now()).await?;
@@ -208,7 +210,10 @@ fn rules_without(ledger: &Ledger, whose: &Whose, row: &LicenseRules) -> Rules {
         .flatten()
         .filter(|subject| is_named(whose, subject, team));
     for (number, subject) in (u64::from(row.version) * 10_000..).zip(named) {
-        *subject = Subject::User(erased_address(number).into());
+        // The kind of subject stays, because a rule that denies also matches requests without that kind of name.
+        if let Subject::User(name) | Subject::SystemUser(name) = subject {
+            *name = erased_address(number).into();
+        }
     }
     rules
 }

@@ -18,6 +18,7 @@ use usher_api::http::problem::ApiError;
 use usher_node::keyed_hash::LookupKey;
 use usher_node::personal::Whose;
 
+use crate::rows::names_of;
 use crate::scan::scan;
 
 /// Collects the audit records of a customer or a person, and the sessions, tokens and other objects that they refer to.
@@ -188,7 +189,7 @@ impl<'a> Records<'a> {
             AuditEvent::Charged {
                 license, no, requester, ..
             } => {
-                let is_named = self.is_person(requester.user.as_deref(), Some(license));
+                let is_named = names_of(requester).any(|name| self.is_person(Some(name), Some(license)));
                 self.is_their_grant(leaf.index, *license, *no, None, is_named)
             }
             AuditEvent::Ended { license, no, cause, .. } => {
@@ -220,7 +221,8 @@ impl<'a> Records<'a> {
                 false
             }
             AuditEvent::LeftQueue { license, requester, .. } => {
-                self.licenses.contains(license) || self.is_person(requester.user.as_deref(), Some(license))
+                self.licenses.contains(license)
+                    || names_of(requester).any(|name| self.is_person(Some(name), Some(license)))
             }
             AuditEvent::Refused {
                 license,

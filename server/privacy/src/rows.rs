@@ -9,7 +9,7 @@ use ledger::id::{CustomerId, LicenseId};
 use ledger::meter::{Balance, TopUp};
 use ledger::people::{Identity, IdentityProvider, Login, Person, User};
 use ledger::seat::{Assignment, Session};
-use ledger::sharing::{Holding, LicenseRules, Rules, Subject, Ticket};
+use ledger::sharing::{Holding, LicenseRules, REMOVED_USERS, Requester, Rules, Subject, Ticket};
 use usher_api::Api;
 use usher_api::http::page::ROWS_PER_LOCK;
 use usher_api::http::text::accent_forms;
@@ -158,13 +158,9 @@ impl Rows {
                         .into_iter()
                         .filter_map(|holder| ledger.assignment(id, holder).cloned()),
                 );
-                let tickets = ledger.tickets_of(id).filter(|it| {
-                    it.demand
-                        .requester
-                        .user
-                        .as_deref()
-                        .is_some_and(|user| whose.is_person(user, team))
-                });
+                let tickets = ledger
+                    .tickets_of(id)
+                    .filter(|it| names_of(&it.demand.requester).any(|name| whose.is_person(name, team)));
                 self.tickets.extend(tickets.map(|it| with_instance(ledger, it)));
                 let names_them =
                     |row: &&LicenseRules| row.rules.subjects().any(|subject| is_named(whose, subject, team));
@@ -180,7 +176,25 @@ pub(crate) fn team_of(ledger: &Ledger, license: LicenseId) -> Option<CustomerId>
 }
 
 pub(crate) fn is_named(whose: &Whose, subject: &Subject, team: Option<CustomerId>) -> bool {
-    matches!(subject, Subject::User(address) if accent_forms(address).iter().any(|form| whose.is_person(form, team)))
+    let (Subject::User(name) | Subject::SystemUser(name)) = subject else {
+        return false;
+    };
+    accent_forms(name).iter().any(|form| whose.is_person(form, team))
+}
+
+/// Whether a license's rules list the person as a removed user.
+pub(crate) fn is_removed_by(api: &Api, whose: &Whose, row: &LicenseRules) -> bool {
+    let team = api.cluster().ledger(|ledger| team_of(ledger, row.license));
+    let groups = row.rules.groups.iter().filter(|group| &*group.name == REMOVED_USERS);
+    let mut members = groups.flat_map(|group| &group.members).flatten();
+    members.any(|member| is_named(whose, member, team))
+}
+
+/// The names by which a request identifies its user.
+pub(crate) fn names_of(requester: &Requester) -> impl Iterator<Item = &str> {
+    [&requester.user, &requester.system_user]
+        .into_iter()
+        .filter_map(Option::as_deref)
 }
 
 fn with_instance(ledger: &Ledger, ticket: &Ticket) -> (Ticket, Option<String>) {

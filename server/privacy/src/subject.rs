@@ -24,7 +24,8 @@ use crate::scan::scan;
 pub(crate) enum Subject {
     Customer(CustomerId),
     Person(PersonId),
-    /// An e-mail address. It need not have an account: it can have a named seat, or come from a user token.
+    /// An e-mail address. It need not have an account: it can have a named seat, or come from a user token. At a site,
+    /// it can also be an account name in the operating system.
     Address(String),
 }
 
@@ -97,13 +98,15 @@ impl Subject {
             .ok_or_else(|| not_found(Kind::Customer))
     }
 
-    pub(crate) fn person(text: &str) -> Result<Self, ApiError> {
+    /// An account name identifies a person only at a site. At a vendor, several customers can have the same one.
+    pub(crate) fn person(ledger: &Ledger, text: &str) -> Result<Self, ApiError> {
+        let is_account_name = ledger.site().is_some() && !text.starts_with("per_") && !text.contains('*');
         match text.parse() {
             Ok(id) => Ok(Self::Person(id)),
-            Err(_) if is_email(text) => Ok(Self::Address(text.to_lowercase())),
+            Err(_) if is_email(text) || is_account_name => Ok(Self::Address(text.to_lowercase())),
             Err(_) => Err(ApiError::field(
                 "person",
-                "expected the id of a person, or an e-mail address",
+                "expected the id of a person, an e-mail address, or at a site an account name",
             )),
         }
     }

@@ -7,17 +7,19 @@ use ledger::sharing::listed;
 use ledger::site::{Allotment, GrantedAddition};
 use usher_api::counting::UNLIMITED;
 use usher_api::http::time::Timestamp;
+use usher_licenses::licenses::pools::overage_notice;
 
 use crate::changes::{is_uncovered, names};
 
 /// If more units than this have unused amounts, a single notice names them all.
 const UNIT_NOTICES_MAX: usize = 3;
 
-/// Returns notices about granted seats and units that no pool has, and about suspended and revoked pools.
+/// Returns notices about granted seats and units that no pool has, about overage, and about suspended and revoked pools.
 pub(crate) fn notices(ledger: &Ledger) -> Vec<String> {
     let of = |allotment| {
         notice(ledger, allotment)
             .into_iter()
+            .chain(overage_notice(ledger, allotment))
             .chain(unit_notices(ledger, allotment).unwrap_or_default())
             .chain(revoked_pools(ledger, allotment))
     };

@@ -90,6 +90,9 @@ pub(crate) struct ClusterView {
     single_server: Option<SingleServer>,
     /// The certificates for the `acme.names` of the responding node.
     public_certificates: Vec<PublicCertificate>,
+    /// `true` if the responding node's API has a certificate from `api.tls_cert`. Omitted otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    own_api_certificate: Option<bool>,
     /// Other names that have a public certificate. They are not in the responding node's `acme.names`, so it does not
     /// serve them.
     other_public_names: Vec<String>,
@@ -288,6 +291,7 @@ pub(super) async fn view(api: &Api) -> ClusterView {
         needs_attention,
         single_server: SingleServer::of(api, &status),
         public_certificates,
+        own_api_certificate: (api.config().api_tls.as_ref()).and_then(|tls| tls.own_until().map(|_| true)),
         other_public_names: api
             .config()
             .public_certificates

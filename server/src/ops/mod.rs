@@ -4,6 +4,7 @@
 mod exposition;
 mod health;
 pub(crate) mod not_ready;
+mod pools;
 mod probes;
 mod scrape;
 mod seats;

@@ -20,6 +20,7 @@ use usher_node::metrics::encode::{count, counter, gauge, info, time, whole};
 use usher_node::metrics::process::{ProcessState, ProcessStatistics};
 
 use super::health::Health;
+use super::pools::Pools;
 use super::seats::Seats;
 
 /// A peer's clock offset is reported only this long after it was measured. Followers rarely hear from each other, and
@@ -32,6 +33,7 @@ pub(super) async fn text(api: &Api, backups: Option<Report>, health: Health) -> 
     let facts = Facts {
         backups,
         seats: Seats::count(api).await,
+        pools: api.cluster().ledger(Pools::count),
         status: cluster.status(),
         holds: cluster.holds(),
         audit: cluster.ledger(Ledger::audit_size),
@@ -63,6 +65,7 @@ struct Facts {
     status: ClusterStatus,
     holds: Vec<HoldCounts>,
     seats: Seats,
+    pools: Pools,
     audit: u64,
     webhooks_disabled: usize,
     sessions_stored: u64,
@@ -77,6 +80,7 @@ impl Collector for Facts {
         self.encode_backups(&mut encoder)?;
         let help = "Webhook endpoints that were disabled because they failed";
         gauge(&mut encoder, "webhooks_disabled", help, count(self.webhooks_disabled))?;
+        self.pools.encode(&mut encoder)?;
         self.seats.encode(&mut encoder)
     }
 }

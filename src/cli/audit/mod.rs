@@ -75,7 +75,7 @@ struct List {
     #[arg(long, value_name = "ID")]
     actor: Option<String>,
 
-    /// Only records about this id: a license, a session, a holder, or a changed resource
+    /// Only records about this id: a license, a session, a holder, or a changed resource; or about the pool of this name
     #[arg(long, value_name = "ID")]
     about: Option<String>,
 
@@ -247,12 +247,18 @@ impl List {
             }
             other => other.clone(),
         };
+        // Every id has a prefix such as `ses_`, so another text is a pool's name.
+        let has_prefix = |text: &String| pasted::name(text).get(3..4) == Some("_") || text.parse::<u64>().is_ok();
+        let about = match self.about {
+            Some(name) if !has_prefix(&name) => Some(super::license::which::id_of(client, &name).await?),
+            id => id,
+        };
         let call = api::list_audit()
             .with("order", Some("desc"))
             .with("event", event)
             .with("command", self.command.map(|name| name.replace('-', "_")))
             .with("actor", actor)
-            .with("about", self.about)
+            .with("about", about)
             .with("from", self.from)
             .with("to", self.to);
         let parts = Parts::new(client, &self.paging, call).with_cursor("before", "next_before");

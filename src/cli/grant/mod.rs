@@ -1,6 +1,8 @@
 //! `usher grant`: the commands of a site and of its vendor.
 
+mod app_settings;
 mod changes;
+mod chargeback;
 mod contents;
 mod files;
 mod issue;

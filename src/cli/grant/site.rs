@@ -6,14 +6,17 @@ use clap::Subcommand;
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
+use super::app_settings::AppSettings;
+use super::chargeback::Chargeback;
 use super::files::{Destination, Input};
 use super::{changes, tables};
 use crate::cli::cells::cell;
 use crate::cli::consequence::Consent;
-use crate::cli::output::{Output, remark};
+use crate::cli::output::{Output, remark, remark_all};
 use crate::cli::request_body::set;
+use crate::cli::seat_kind::seats_text;
 use crate::cli::{Answered, Failure, parse, unit_flags};
-use crate::client::api::{self, InstalledGrant, Object};
+use crate::client::api::{self, InstalledGrant, LicenseWithKey, Object};
 use crate::client::{CallError, Client, Target};
 
 #[derive(Debug, Subcommand)]
@@ -48,7 +51,10 @@ Example:
 Examples:
   usher grant pool Engineering --plan cad:pro --seats 6
   usher grant pool Simulation --plan cad:hpc --seats 20 --unit cores=48
-  usher license update lic_… --seats 4          changes a pool")]
+  usher license update Engineering --seats 4          changes a pool
+
+Every command that takes a license takes a pool's name. A department can have one pool of each plan;
+then name one as in Engineering@cad:pro.")]
     Pool {
         /// The pool's name, such as that of a department
         name: String,
@@ -57,7 +63,7 @@ Examples:
         #[arg(long, value_name = "PRODUCT:PLAN")]
         plan: String,
 
-        /// The pool's seats [default: all, also after renewals]
+        /// The pool's seats [default: what the other pools leave; for the only pool all, also after renewals]
         #[arg(long, value_name = "N|unlimited", value_parser = parse::seats)]
         seats: Option<u32>,
 
@@ -65,6 +71,19 @@ Examples:
         #[arg(long = "unit", value_name = "NAME=N", value_parser = unit_flags::count)]
         units: Vec<(String, Value)>,
     },
+    /// Site: print what an application needs to use this site: its addresses, its CA and the key's variable
+    #[command(after_help = "\
+Examples:
+  usher grant app-settings                      prints commands to paste into a user's shell
+  usher grant app-settings cad --out settings   writes files for all accounts of a computer
+  usher grant app-settings cad --out settings --system-dir 'C:\\ProgramData\\usher'")]
+    AppSettings(AppSettings),
+    /// Site: write the sessions, seat-hours and unit-hours of a month as CSV, by pool and user
+    #[command(after_help = "\
+Examples:
+  usher grant chargeback --month 2027-01 --out january.csv
+  usher grant chargeback --by project")]
+    Chargeback(Chargeback),
     /// Site: create a request for a renewal, or fetch the renewal from the vendor and install it
     #[command(after_help = "\
 Examples:
@@ -147,9 +166,10 @@ impl Verb {
                     Some(unit_flags::by_name("--unit", units)?).filter(|units| !units.is_empty()),
                 );
                 let pool = client.call(api::create_pool(&body)).await?;
-                let lines = [("id", cell(pool.id())), ("license key", cell(pool.license_key()))];
-                Ok(output.answer(&pool, |page| page.details(&lines) + "\nThe key is shown only once.\n")?)
+                show_pool(output, &pool)
             }
+            Self::AppSettings(settings) => settings.run(client, output).await,
+            Self::Chargeback(chargeback) => chargeback.run(client, output).await,
             Self::Usage { from, to, destination } => {
                 let mut body = json!({});
                 set(&mut body, "from", from.map(|from| from.to_string()));
@@ -159,6 +179,22 @@ impl Verb {
             }
         }
     }
+}
+
+fn show_pool(output: Output, pool: &LicenseWithKey) -> Answered {
+    let lines = [
+        ("pool", cell(pool.pool())),
+        ("id", cell(pool.id())),
+        ("seats", cell(seats_text(pool.seats().limit()))),
+        ("license key", cell(pool.license_key())),
+    ];
+    let next = format!(
+        "\nThe key is shown only once. `usher grant app-settings {}` prints what else an application needs.\n",
+        pool.product().code()
+    );
+    output.answer(pool, |page| page.details(&lines) + &next)?;
+    remark_all(pool.site_notices());
+    Ok(())
 }
 
 async fn install(client: &Client, file: &str, consent: Consent) -> Result<InstalledGrant, Failure> {

@@ -1,6 +1,7 @@
 //! `usher license chargeback`: the use of a license by project, group or user, as CSV.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
@@ -11,7 +12,7 @@ use crate::cli::cells::{gaps, minute, text};
 use crate::cli::output::{Output, remark, write_new};
 use crate::cli::{Answered, parse};
 use crate::client::Client;
-use crate::client::api::{self, ChargebackRow};
+use crate::client::api::{self, ChargebackRow, Object};
 
 #[derive(Debug, Args)]
 pub(super) struct Chargeback {
@@ -36,7 +37,7 @@ pub(super) struct Chargeback {
 }
 
 #[derive(Debug, Clone, Copy, ValueEnum)]
-enum By {
+pub(in crate::cli) enum By {
     /// The project that the application named
     Project,
     /// The first group of the license's rules that the request belonged to
@@ -45,11 +46,15 @@ enum By {
     User,
 }
 
+impl fmt::Display for By {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.to_possible_value().ok_or(fmt::Error)?.get_name())
+    }
+}
+
 impl Chargeback {
     pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
-        let by = self.by.to_possible_value();
-        let call = api::get_chargeback(&self.which.license)
-            .with("by", by.as_ref().map(clap::builder::PossibleValue::get_name));
+        let call = api::get_chargeback(&self.which.license).with("by", Some(self.by));
         let answer = client.call(call.with("from", self.from).with("to", self.to)).await?;
         if answer.at_site() == Some(true) {
             remark("warning: the license is at a site, whose reports have no names; ask its administrator");
@@ -62,13 +67,23 @@ impl Chargeback {
                 from.as_text()
             ));
         }
-        let table = spreadsheet::write(rows(&answer));
-        let Some(path) = parse::file_or_stdout(self.out.as_ref()) else {
-            return Ok(output.answer(&answer, |_| table)?);
-        };
-        write_new(path, &table)?;
-        Ok(output.answer(&answer, |_| format!("Written to {}.\n", path.display()))?)
+        write(output, self.out.as_ref(), &answer, rows(&answer))
     }
+}
+
+/// Writes the rows as CSV, to a new file or to standard output.
+pub(in crate::cli) fn write(
+    output: Output,
+    out: Option<&PathBuf>,
+    answer: &impl Object,
+    rows: Vec<Vec<String>>,
+) -> Answered {
+    let table = spreadsheet::write(rows);
+    let Some(path) = parse::file_or_stdout(out) else {
+        return Ok(output.answer(answer, |_| table)?);
+    };
+    write_new(path, &table)?;
+    Ok(output.answer(answer, |_| format!("Written to {}.\n", path.display()))?)
 }
 
 /// Reads a row's hours for each unit or counted feature.
@@ -82,7 +97,7 @@ const HOURS: [(Hours, &str); 3] = [
 ];
 
 /// The headings and the rows, with the same columns as the API's CSV table.
-fn rows(answer: &api::Chargeback) -> Vec<Vec<String>> {
+pub(in crate::cli) fn rows(answer: &api::Chargeback) -> Vec<Vec<String>> {
     let items = answer.items();
     let names = HOURS.map(|(read, _)| {
         items

@@ -11,7 +11,7 @@ use usher_node::private_files::Reserved;
 use super::Which;
 use crate::cli::cells::{cell, minute};
 use crate::cli::listing::Paging;
-use crate::cli::output::{Cell, Output};
+use crate::cli::output::{Cell, Output, remark};
 use crate::cli::request_body::set;
 use crate::cli::resource::Kind;
 use crate::cli::unit_flags::{self, by_name, counts};
@@ -24,13 +24,15 @@ const KIND: Kind<Loan> = Kind {
     columns: &[
         ("SESSION", |item| cell(item.session())),
         ("HOST", |item| cell(item.host())),
-        ("EMAIL", |item| cell(item.email())),
+        ("USER", |item| cell(item.email().or_else(|| item.system_user()))),
         ("BY", borrowed_by),
         ("UNTIL", |item| minute(item.until())),
     ],
     lines: &[
         ("session", |item| cell(item.session())),
+        ("pool", |item| cell(item.pool())),
         ("host", |item| cell(item.host())),
+        ("system user", |item| cell(item.system_user())),
         ("email", |item| cell(item.email())),
         ("units", |item| counts(&item.units())),
         ("until", |item| minute(item.until())),
@@ -114,7 +116,7 @@ pub(super) struct Borrow {
     #[arg(long, value_name = "NAME")]
     project: Option<String>,
 
-    /// The user's name in the operating system, for rules and chargeback
+    /// The user's name in the operating system, for rules and chargeback [default: the account that made the request]
     #[arg(long, value_name = "NAME")]
     system_user: Option<String>,
 
@@ -204,6 +206,11 @@ impl Borrow {
         set(&mut body, "system_user", self.system_user);
         let loan = client.call(api::borrow_seat(&self.which.license, &body)).await?;
         file.fill(loan.file().as_bytes()).with_context(cannot_write)?;
+        if loan.pool().is_some() && loan.system_user().is_none() && loan.email().is_none() {
+            remark(
+                "warning: the request names no user, so chargeback lists this loan as unknown. Next time, add --system-user.",
+            );
+        }
         let next = format!(
             "\nCopy {} to the machine, and run `python -m usher_client borrow import FILE` there.\n",
             self.out.display()

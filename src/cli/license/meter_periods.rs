@@ -88,7 +88,7 @@ fn allowance(item: &ClosedPeriod) -> String {
 impl List {
     pub(super) async fn run(self, client: &Client, output: Output) -> Answered {
         let call = api::list_meter_periods()
-            .with("license", self.license)
+            .with("license", super::which::filter(client, self.license).await?)
             .with("customer", self.customer)
             .with("meter", self.meter)
             .with("from", self.from)

@@ -4,7 +4,7 @@ mod activations;
 mod assignments;
 mod billing;
 mod change;
-mod chargeback;
+pub(super) mod chargeback;
 mod extend;
 mod loans;
 mod losses;
@@ -12,6 +12,8 @@ mod meter_periods;
 mod meters;
 mod preview;
 mod remove_user;
+mod removed_users;
+mod restore_user;
 mod rules;
 mod rules_import;
 mod rules_view;
@@ -26,8 +28,8 @@ mod usage;
 mod usage_of_units;
 mod usage_statistics;
 mod view;
+pub(super) mod which;
 
-use anyhow::anyhow;
 use clap::{Args, Subcommand, ValueEnum};
 use pasted::LicenseKey;
 use serde_json::json;
@@ -37,16 +39,16 @@ use super::connection::Connection;
 use super::consequence::Consent;
 use super::export::{self, Exportable};
 use super::key_mail;
-use super::listing::all_items;
 use super::output::{Output, remark};
 use super::parse;
 use super::resource::Kind;
+use crate::client::Client;
 use crate::client::api::{self, License, LicenseWithKey, Object};
-use crate::client::{CallError, Client};
 use change::{Create, Update};
 use simple_changes::{Reinstate, WithReason, WithoutValue};
 pub(super) use tickets::end_tickets;
 use view::KIND;
+use which::{Which, replaced, searched_key};
 
 /// Manage licenses: each grants a number of seats of a plan until a date
 #[derive(Debug, Args)]
@@ -241,8 +243,14 @@ Examples:
   usher license remove-user ann ann@example.com --all
   usher license remove-user ann --license lic_…
 
-The names go into the group usher.removed-users, which the first rule denies. Loans stay until they are returned.")]
-    RemoveUser(remove_user::RemoveUser),
+The names go into the group usher.removed-users, which the first rule denies. At a site, --all also holds for
+pools that are created later. Loans stay until they are returned; the command names them.")]
+    RemoveUser(removed_users::Users),
+    /// Let a person back in who was removed with remove-user
+    #[command(after_help = "\
+Example:
+  usher license restore-user ann ann@example.com --all")]
+    RestoreUser(removed_users::Users),
     #[command(flatten)]
     Loan(loans::Verb),
     #[command(flatten)]
@@ -252,63 +260,6 @@ The names go into the group usher.removed-users, which the first rule denies. Lo
     #[command(flatten)]
     Meter(meters::Verb),
     Rules(rules::Rules),
-}
-
-#[derive(Debug, Args)]
-struct Which {
-    /// The license's id or its complete license key
-    license: String,
-}
-
-impl Which {
-    /// Replaces a complete license key by the license's id. Proxies and servers log URLs, so a URL must not contain a
-    /// key.
-    async fn find(&mut self, client: &Client) -> Answered {
-        let key = LicenseKey::parse_any(&self.license).ok();
-        let Some(key) = key.filter(|key| !key.reveal().starts_with("lic_")) else {
-            return Ok(());
-        };
-        let Some(found) = with_key(client, &key).await? else {
-            let trace = replaced(client, &key).await?;
-            let trace = trace.unwrap_or_else(|| "the key may have been rotated".to_owned());
-            return Err(anyhow!("no license has this key; {trace}").into());
-        };
-        self.license = found.id();
-        Ok(())
-    }
-}
-
-/// Names the license that had a key with the same last characters, and when it got another.
-async fn replaced(client: &Client, key: &LicenseKey) -> Result<Option<String>, CallError> {
-    let hint = key.hint();
-    let licenses = all_items(client, api::list_licenses().with("search", Some(hint))).await?;
-    Ok(licenses.iter().find_map(|license: &License| {
-        let old = license.replaced_keys().into_iter().find(|old| old.key_hint() == hint)?;
-        Some(format!(
-            "the key …{hint} of {} ({}) was replaced on {}",
-            license.id(),
-            license.customer().name(),
-            super::cells::minute(old.replaced_at()).as_text()
-        ))
-    }))
-}
-
-/// The license that has this key.
-async fn with_key(client: &Client, key: &LicenseKey) -> Result<Option<License>, CallError> {
-    let call = api::list_licenses()
-        .with("search", Some(key.hint()))
-        .with_license_key(Some(key));
-    Ok(all_items(client, call).await?.pop())
-}
-
-/// Returns the search text as a license key, if it is one. A key imported from another system can look like a name, so
-/// the server is asked whether a license has it.
-async fn searched_key(client: &Client, text: &str) -> Result<Option<LicenseKey>, CallError> {
-    let Ok(key) = LicenseKey::parse_any(text) else {
-        return Ok(None);
-    };
-    let is_key = LicenseKey::parse(text).is_ok() || with_key(client, &key).await?.is_some();
-    Ok(is_key.then_some(key))
 }
 
 /// The arguments of a command that takes something from a license.
@@ -366,7 +317,12 @@ impl Verb {
     /// The license that the command is about.
     fn which(&mut self) -> Option<&mut Which> {
         Some(match self {
-            Self::Create(_) | Self::List(_) | Self::MeterPeriods(_) | Self::RemoveUser(_) | Self::TimeZone { .. } => {
+            Self::Create(_)
+            | Self::List(_)
+            | Self::MeterPeriods(_)
+            | Self::RemoveUser(_)
+            | Self::RestoreUser(_)
+            | Self::TimeZone { .. } => {
                 return None;
             }
             Self::Loan(verb) => return verb.which(),
@@ -440,7 +396,8 @@ impl Noun {
         let item = match self.verb {
             Verb::List(list) => return list.run(&client, output).await,
             Verb::Assignments(list) => return list.run(&client, output).await,
-            Verb::RemoveUser(remove) => return remove.run(&client.for_many_changes(), output).await,
+            Verb::RemoveUser(users) => return remove_user::run(&client.for_many_changes(), output, &users).await,
+            Verb::RestoreUser(users) => return restore_user::run(&client.for_many_changes(), output, &users).await,
             Verb::Loan(verb) => return verb.run(&client, output).await,
             Verb::Unit(verb) => return verb.run(&client, output).await,
             Verb::Meter(verb) => return verb.run(&client, output).await,

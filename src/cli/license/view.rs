@@ -20,6 +20,7 @@ pub(super) const KIND: Kind<License> = Kind {
     ],
     lines: &[
         ("license", |item| cell(item.id())),
+        ("pool", |item| cell(item.pool())),
         ("license key", key),
         ("previous key", previous_key),
         ("previous key ends", |item| minute(item.previous_key().until())),
@@ -60,7 +61,10 @@ pub(super) const KIND: Kind<License> = Kind {
         ("updates until", |item| minute(item.updates_until())),
         ("updates from first use", |item| span(item.updates_seconds())),
         ("sold by", seller),
-        ("origin of end", |item| cell(item.origins().end().text())),
+        ("origin of end", |item| match item.ends_with_grant() {
+            Some(true) => Cell::new("the site's grant"),
+            _ => cell(item.origins().end().text()),
+        }),
         ("origin of plan", |item| cell(item.origins().plan().text())),
         ("origin of seats", |item| cell(item.origins().seats().text())),
         ("origin of updates", |item| cell(item.origins().updates().text())),

@@ -31,6 +31,8 @@ use usher_api::http::time::Timestamp;
 use usher_api::index::{Column, Outdated};
 use utoipa::{IntoParams, ToSchema};
 
+use crate::licenses::pools;
+
 use super::license_status::Status;
 use super::opened::merged_into;
 use crate::licenses::unused::is_unused;
@@ -388,6 +390,10 @@ pub(crate) async fn change_customer(
 ) -> Result<Resource<Customer>, ApiError> {
     let id = named(&api, &caller, &text).await?;
     let change = request.value;
+    if let Some(name) = &change.name {
+        let checked = api.cluster().ledger(|ledger| pools::check_renaming(ledger, id, name));
+        checked.map_err(|why| ApiError::field("name", why))?;
+    }
     let command = Command::UpdateCustomer(UpdateCustomer {
         id,
         if_version: seen.or(change.if_version),

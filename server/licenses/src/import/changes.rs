@@ -25,6 +25,7 @@ use super::report::{ImportReport, ImportState, ImportedCustomer, ImportedLicense
 use super::sheet::Row;
 use super::shops::Status;
 use super::wanted::{Context, License, Wanted};
+use crate::licenses::pools;
 
 const BLOCKED: &str = "Suspended, revoked and refunded licenses are not created";
 const MOVED: &str = "Rows whose license belongs to another customer are left out. To import these rows, name the \
@@ -97,6 +98,12 @@ impl<'a> Builder<'a> {
             report,
         } = &mut self.changes;
         if let Some(stored) = &customer.stored {
+            if let Some(name) = customer.said.name.as_deref().filter(|_| self.updates) {
+                let check = |ledger: &Ledger| pools::check_renaming(ledger, stored.id, name);
+                if let Err(problem) = self.context.api.cluster().ledger(check) {
+                    return row.refuse(Field::Customer, problem);
+                }
+            }
             let (differences, command) = differences::of_customer(customer, stored, row.number());
             steps.extend((self.updates && !differences.is_empty()).then_some((row.number(), command)));
             return report.differences.extend(differences);

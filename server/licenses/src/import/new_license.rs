@@ -20,6 +20,10 @@ use super::headings::Field;
 use super::report::ImportedLicense;
 use super::terms::DAY;
 use super::wanted::{Context, License};
+use crate::licenses::pools::Naming;
+
+/// No grant has room for more pools, so further rows are refused anyway.
+const NAMES_COMPARED_MAX: usize = 16 * POOLS_MAX;
 
 /// The new licenses of the rows so far.
 #[derive(Default)]
@@ -28,6 +32,8 @@ pub(super) struct NewLicenses {
     keys: BTreeMap<SecretHash, u64>,
     /// At a site, the seats of the new licenses of each plan.
     pools: BTreeMap<PlanId, BTreeMap<LicenseId, u32>>,
+    /// At a site, the names of the new licenses.
+    names: Vec<Naming>,
 }
 
 impl NewLicenses {
@@ -99,6 +105,7 @@ impl NewLicenses {
             }),
         };
         self.check_key(ledger, license, &create);
+        self.check_pool_name(ledger, license, &create, &shown.customer);
         check_dates(ledger, license, dates);
         let granted_until = self
             .check_grant(ledger, license, &create)
@@ -138,6 +145,22 @@ impl NewLicenses {
                 format!("{other} has the same key; each license needs its own"),
             );
         }
+    }
+
+    fn check_pool_name(&mut self, ledger: &Ledger, license: &License<'_>, create: &CreateLicense, name: &str) {
+        if ledger.site().is_none() || license.row.is_refused() || self.names.len() >= NAMES_COMPARED_MAX {
+            return;
+        }
+        let naming = Naming {
+            pool: create.id,
+            name: name.to_owned(),
+            customer: create.customer,
+            plan: create.plan,
+        };
+        if let Err(problem) = naming.check(ledger, &self.names) {
+            license.row.refuse(Field::Customer, problem);
+        }
+        self.names.push(naming);
     }
 
     /// At a site, checks that a new license fits into the grant together with the rows above it, and returns the grant's end.

@@ -18,6 +18,7 @@ use usher_api::http::problem::ApiError;
 
 use super::changes::{Changes, Stages, Step};
 use super::{memory, version_5};
+use crate::sharing::removed_users;
 
 /// How many commands are proposed together. The number is small, to leave space in the queue for seat calls.
 const AT_ONCE: usize = 128;
@@ -72,6 +73,11 @@ pub(super) async fn advance(api: &Api, caller: &Caller, stages: &mut Stages) -> 
             }
             let steps: Vec<Step> = stage.drain(..AT_ONCE.min(stage.len())).collect();
             try_join_all(steps.iter().map(|step| propose(api, caller, step))).await?;
+            for (_, command) in &steps {
+                if let Some(Write::Create(create)) = command.license_write().map(|put| put.license) {
+                    removed_users::deny_in_new_pool(api, caller, create.id).await?;
+                }
+            }
             done += steps.len();
         }
     }

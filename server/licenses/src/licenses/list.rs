@@ -35,8 +35,9 @@ use utoipa::{IntoParams, ToSchema};
 
 use super::columns::{Billed, LicenseColumn, LicenseSort, texts};
 use super::dates::{NewDates, TermFrom};
+use super::pools::{self, Naming};
 use super::unused::is_unused;
-use super::view::{License, named, shown, view};
+use super::view::{License, created, named, shown};
 use crate::catalogue::archive::require_current;
 use crate::catalogue::customers::customer_id;
 use crate::catalogue::entitlements::{EntitlementsBody, check_field};
@@ -44,6 +45,7 @@ use crate::catalogue::license_status::{Status, expires_by};
 use crate::catalogue::plan_lookup::{plan_id, plan_of_request};
 use crate::catalogue::products::product_id;
 use crate::catalogue::trial_key;
+use crate::sharing::removed_users;
 
 /// A license to create.
 #[derive(Deserialize, ToSchema)]
@@ -402,6 +404,8 @@ pub(crate) async fn create_license(
             .ledger(|ledger| require_current(ledger, "plan", terms.plan))?;
     }
     check_field(&new.entitlements.0, &Entitlements::new())?;
+    api.cluster().ledger(|ledger| terms.check_pool_name(ledger, id))?;
+    let seats_left = || api.cluster().ledger(|ledger| pools::seats_left(ledger, terms.plan, id));
     let zone = api.time_zone();
     let starts_at = new.starts_at.map(|start| start.at(&zone));
     let of_plan = |ledger: &Ledger| updates_of_plan(ledger, terms.plan, starts_at.unwrap_or(ledger.at()));
@@ -422,7 +426,7 @@ pub(crate) async fn create_license(
         customer: terms.customer,
         key: api.lookup().license_key(key.reveal()),
         key_hint: key.hint().into(),
-        seats: new.seats,
+        seats: new.seats.or_else(seats_left),
         starts_at,
         expires_at: new.expires_at.map(|end| end.at(&zone)),
         entitlements: (*new.entitlements.0).clone(),
@@ -430,6 +434,7 @@ pub(crate) async fn create_license(
     caller
         .change(&api, &request.bytes, dates.command(&api, create)?)
         .await?;
+    removed_users::deny_in_new_pool(&api, &caller, id).await?;
     Ok(existing(&api, id, &key)?.created(&format!("/licenses/{id}")))
 }
 
@@ -448,7 +453,7 @@ pub fn existing(api: &Api, id: LicenseId, key: &LicenseKey) -> Result<Resource<L
         let detail = format!("The license with this reference, {id}, has a new key, which cannot be shown again.");
         return Err(ApiError::new(Code::AlreadyExists, detail));
     }
-    let license = view(api, id)?;
+    let license = created(api, id)?;
     let version = license.version();
     Ok(Resource::at_version(LicenseWithKey::new(key, license), version))
 }
@@ -462,6 +467,18 @@ struct Parts {
 }
 
 impl Parts {
+    fn check_pool_name(&self, ledger: &Ledger, pool: LicenseId) -> Result<(), ApiError> {
+        let naming = Naming {
+            pool,
+            name: ledger.customer(self.customer).map_or_default(|it| it.name.to_string()),
+            customer: self.customer,
+            plan: self.plan,
+        };
+        naming
+            .check(ledger, &[])
+            .map_err(|why| ApiError::field("customer", why))
+    }
+
     fn look_up(ledger: &Ledger, new: &NewLicense) -> Result<Self, ApiError> {
         let plan = plan_of_request(ledger, &new.plan)?;
         let customer = customer_id(ledger, &new.customer);
@@ -480,7 +497,7 @@ impl Parts {
 /// Get a license.
 #[utoipa::path(
     get, path = "/licenses/{id}", tag = "licenses",
-    params(("id" = String, Path, description = "The license's id.")),
+    params(("id" = String, Path, description = "The license's id. At a site, a pool's name works in every path.")),
     responses((status = 200, description = "The license.", body = License)),
     extensions(("x-errors" = json!(["LICENSE_NOT_FOUND"]))),
 )]

@@ -14,6 +14,7 @@ pub mod list;
 pub(crate) mod move_license;
 pub(crate) mod new_period;
 mod origins;
+pub mod pools;
 pub mod recorded_hosts;
 mod replaced_keys;
 pub(crate) mod rotate_key;

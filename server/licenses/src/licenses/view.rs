@@ -25,6 +25,7 @@ use utoipa::ToSchema;
 
 use super::dates::FurtherDates;
 use super::origins::Origins;
+use super::pools;
 use super::replaced_keys::{self, ReplacedKey};
 use crate::catalogue::entitlements::EntitlementsBody;
 use crate::catalogue::license_status::Status;
@@ -35,6 +36,10 @@ use crate::catalogue::seat_kind::SeatKind;
 #[derive(Debug, Serialize, ToSchema)]
 pub struct License {
     id: id::LicenseId,
+    /// At a site: the pool's name, which can replace the id in a path. It ends with the plan, as in
+    /// `Engineering@cad:pro`, if pools of several plans have the name. Omitted elsewhere.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pool: Option<String>,
     /// The last characters of the license key.
     key_hint: String,
     /// The key before the last rotation, while it still works.
@@ -62,6 +67,9 @@ pub struct License {
     starts_at: Timestamp,
     /// When the license expires; `null` means never.
     expires_at: Option<Timestamp>,
+    /// `true` for a pool whose end is that of the site's grant. Omitted otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ends_with_grant: Option<bool>,
     #[serde(flatten)]
     dates: FurtherDates,
     kind: LicenseKind,
@@ -90,8 +98,8 @@ pub struct License {
     /// `true` while any holder of the key can move the license to their own account, at `/redeem`.
     #[serde(skip_serializing_if = "Option::is_none")]
     redeemable: Option<bool>,
-    /// The changes of the license that its site does not have yet, and when the site gets them. Omitted in lists, and
-    /// if there are none.
+    /// The changes of the license that its site does not have yet, and when the site gets them. For a pool: that it
+    /// has no seats, or that the pools can use overage. Omitted in lists, and if there are none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     site_notices: Vec<String>,
@@ -285,6 +293,7 @@ impl License {
         } = ledger.seats(license.id)?;
         Some(Self {
             id: Id(license.id),
+            pool: pools::label(ledger, license),
             key_hint: license.key_hint.to_string(),
             previous_key: ledger.previous_key(license.id).map(|previous| PreviousKey {
                 key_hint: previous.key_hint.to_string(),
@@ -300,6 +309,7 @@ impl License {
             suspensions: Suspension::active(ledger, license),
             starts_at: Timestamp(license.starts_at),
             expires_at: license.expires_at.map(Timestamp),
+            ends_with_grant: pools::ends_with_grant(ledger, license).then_some(true),
             dates: FurtherDates::of(ledger, license),
             kind: LicenseKind::of(ledger, plan.id),
             count: Count::scarcest(ledger, license),
@@ -377,11 +387,14 @@ pub(crate) fn shown(api: &Api, caller: &Caller, id: LicenseId) -> Result<Resourc
         if caller.customer().is_none() {
             license.suspensions = Suspension::all(ledger, row);
             license.can_undo = Some(ledger.last_change(id).is_some());
+            license.site_notices = pools::notices(ledger, row);
         }
         Some(license)
     };
     let mut license = api.cluster().ledger(read).ok_or_else(|| not_found(Kind::License))?;
-    license.site_notices = api.site_notices(caller, Granted::License(id));
+    license
+        .site_notices
+        .extend(api.site_notices(caller, Granted::License(id)));
     let version = license.version;
     Ok(Resource::at_version(license, version))
 }
@@ -392,15 +405,24 @@ pub(crate) fn view(api: &Api, id: LicenseId) -> Result<License, ApiError> {
         .ok_or_else(|| not_found(Kind::License))
 }
 
-/// Finds a license by its id or complete key, if the caller may see it. Includes everything that was acknowledged
-/// before the call.
+/// Like [`view`], for staff who have created the license.
+pub(super) fn created(api: &Api, id: LicenseId) -> Result<License, ApiError> {
+    let notices = |ledger: &Ledger| ledger.license(id).map_or_default(|row| pools::notices(ledger, row));
+    Ok(License {
+        site_notices: api.cluster().ledger(notices),
+        ..view(api, id)?
+    })
+}
+
+/// Finds a license by its id, its complete key or its name as a pool, if the caller may see it. Includes everything
+/// that was acknowledged before the call.
 pub async fn named(api: &Api, caller: &Caller, text: &str) -> Result<LicenseId, ApiError> {
     let missing = || not_found(Kind::License);
     let id = name(text).parse().ok();
     let key = LicenseKey::parse(text)
         .ok()
         .map(|key| api.lookup().license_key(key.reveal()));
-    if id.is_none() && key.is_none() {
+    if id.is_none() && key.is_none() && api.cluster().ledger(|ledger| ledger.site().is_none()) {
         return Err(missing());
     }
     api.cluster().barrier().await?;
@@ -409,7 +431,11 @@ pub async fn named(api: &Api, caller: &Caller, text: &str) -> Result<LicenseId, 
         let license = by_id.or_else(|| ledger.license_by_key(key.as_ref()?))?;
         caller.sees_license(ledger, license).then_some(license.id)
     };
-    api.cluster().ledger(find).ok_or_else(missing)
+    if let Some(found) = api.cluster().ledger(find) {
+        return Ok(found);
+    }
+    let pool = api.cluster().ledger(|ledger| pools::find(ledger, caller, text.trim()));
+    pool?.ok_or_else(missing)
 }
 
 /// Like [`named`], for a change that was previewed. Refuses it if the license no longer has the version of `If-Match`.

@@ -26,6 +26,8 @@ pub struct MachineRequest {
     /// The machine's fingerprint.
     pub hardware_id: HardwareId,
     hostname: Option<ClientText>,
+    /// The account in the operating system that made the request.
+    pub system_user: Option<ClientText>,
     /// The same value as the header `Usher-Hardware`, if the client supports permits.
     pub hardware: Option<String>,
     /// The same value as the header `Usher-Hardware-Candidates`.

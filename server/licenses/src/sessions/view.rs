@@ -22,6 +22,7 @@ use usher_api::http::time::Timestamp;
 use utoipa::ToSchema;
 
 use crate::catalogue::plan_terms::OfflineModeName;
+use crate::licenses::pools;
 use crate::licenses::view::{LicensedPlan, LicensedProduct, Licensee};
 
 /// A live or recently ended session.
@@ -35,6 +36,9 @@ pub struct Session {
     session: id::SessionName,
     /// The license whose seat the session holds or held.
     license: id::LicenseId,
+    /// At a site: the name of the license as a pool. Omitted elsewhere.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pool: Option<String>,
     /// The last characters of the license key.
     key_hint: String,
     /// The license's product.
@@ -170,6 +174,7 @@ impl Session {
         let bare = Self {
             session: Id(hash.public()),
             license: Id(license.id),
+            pool: pools::label(ledger, license),
             key_hint: license.key_hint.to_string(),
             product: LicensedProduct::of(ledger.product(plan.product)?),
             plan: LicensedPlan::of(plan),

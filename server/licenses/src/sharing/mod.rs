@@ -9,6 +9,7 @@ mod names;
 pub mod options;
 mod preview;
 mod queue;
+pub mod removed_users;
 mod rule_test;
 mod rules;
 mod rules_body;
@@ -34,6 +35,7 @@ pub fn routes() -> Routes<Api> {
         .protected(routes!(import::translate_options), staff(Operator).admins(LargeChange))
         .protected(routes!(rules::get_rules), staff(Auditor).admins(Page))
         .protected(routes!(rules::set_rules), staff(Operator).admins(LargeChange))
+        .protected(routes!(removed_users::change_removed_users), staff(Operator))
         .protected(routes!(preview::preview_rules), staff(Operator).admins(List))
         .protected(routes!(rule_test::test_rules), staff(Support).admins(Change))
         .protected(routes!(free::get_free_token), staff(Support).admins(Change))

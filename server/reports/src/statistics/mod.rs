@@ -8,6 +8,7 @@ mod query;
 mod replay;
 mod report;
 mod shared;
+mod site_chargeback;
 
 use axum::extract::State;
 use ledger::Ledger;
@@ -53,6 +54,7 @@ pub fn routes() -> Routes<ReportsApi> {
         .protected(routes!(shared::get_unit_usage), staff(Auditor).members(Cost::History))
         .protected(routes!(shared::get_waiting_times), staff(Auditor).members(Cost::History))
         .protected(routes!(shared::get_chargeback), staff(Auditor).admins(Cost::History))
+        .protected(routes!(site_chargeback::get_site_chargeback), staff(Auditor))
 }
 
 /// Calculates a statistic from a license's history in a period, and adds the fields that all statistics have.

@@ -98,6 +98,22 @@ pub(crate) struct ChargebackQuery {
     pub(super) format: Format,
 }
 
+/// The month and the format, and what to group by.
+#[derive(Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct SiteChargebackQuery {
+    /// What to group the sessions of each pool by. Default: `user`.
+    #[param(value_type = Option<ChargebackBy>)]
+    pub(super) by: Option<ChargebackBy>,
+    /// The month in the site's time zone, such as `2027-01`. Default: the current month.
+    #[param(pattern = "^[0-9]{4}-(0[1-9]|1[0-2])$")]
+    pub(super) month: Option<String>,
+    /// `json`, or `csv` for a table.
+    #[serde(default)]
+    pub(super) format: Format,
+}
+
 /// The format, for statistics that have no period.
 #[derive(Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]

@@ -1,8 +1,11 @@
 //! The statistics for units, the queue and chargeback.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use axum::extract::State;
+use ledger::id::LicenseId;
+use ledger::time::At;
 use usher_analytics::history::History;
 use usher_analytics::shared::Sharing;
 use usher_analytics::shared::chargeback::{By, chargeback};
@@ -13,6 +16,7 @@ use usher_api::http::extract::{InPath, Query};
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
 use usher_licenses::licenses::view::named;
+use usher_node::limits::turns::Turn;
 
 use super::about;
 use super::body::{AboutFigure, Chargeback, UnitUsage, WaitingTimes};
@@ -36,7 +40,18 @@ pub(super) async fn statistic<T: Send + 'static>(
 ) -> Result<(AboutFigure, T), ApiError> {
     let license = named(api, caller, license).await?;
     let [from, to] = [period.0, period.1].map(|time| time.map(|Timestamp(at)| at));
-    let turn = caller.turn()?;
+    of_license(api, (caller, caller.turn()?), license, (from, to), names, make).await
+}
+
+/// Like [`statistic`], for a license that the caller may see. The calculation holds the caller's turn.
+pub(super) async fn of_license<T: Send + 'static>(
+    api: &ReportsApi,
+    (caller, turn): (&Caller, Arc<Turn>),
+    license: LicenseId,
+    (from, to): (Option<At>, Option<At>),
+    names: &[By],
+    make: impl FnOnce(&History, &Sharing) -> T + Send + 'static,
+) -> Result<(AboutFigure, T), ApiError> {
     let mut history = with_sites(api, license, (from, to), Needs::Days).await?;
     let moved_at = api.cluster().ledger(|ledger| caller.sees_users_from(ledger, license));
     if !names.is_empty() && moved_at > Some(history.period.from) {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::net::Ipv6Addr;
+use std::sync::Arc;
 
 use axum::Json as Answer;
 use axum::extract::State;
@@ -53,8 +54,8 @@ pub(crate) struct BorrowRequest {
     named: Option<CountsBody>,
     /// The project, for rules and chargeback.
     project: Option<RuleValue>,
-    /// The user's name in the operating system, for rules and chargeback. It is required if a rule for loans names
-    /// system users, or if the group `usher.removed-users` contains a system user.
+    /// The user's name in the operating system, for rules and chargeback. Default: the account that made the request.
+    /// A name is required if a rule for loans names system users, or if the group `usher.removed-users` contains one.
     system_user: Option<RuleValue>,
 }
 
@@ -95,6 +96,8 @@ pub(super) async fn borrow_seat(
         let problem = "the machine's request does not support units; update its SDK, or leave this out";
         return Err(ApiError::field("use", problem));
     }
+    let system_user = (request.value.system_user.as_deref()).or(machine.system_user.as_deref());
+    let system_user = system_user.and_then(fact);
     let borrow = Borrow {
         license,
         session: machine.session(),
@@ -111,12 +114,12 @@ pub(super) async fn borrow_seat(
             .ledger(|ledger| end_of(ledger, license, request.value.until.0)),
     };
     check_possible(&api, &borrow)?;
-    if request.value.system_user.is_none() && api.cluster().ledger(|ledger| depends_on_system_user(ledger, license)) {
+    if system_user.is_none() && api.cluster().ledger(|ledger| depends_on_system_user(ledger, license)) {
         let problem = "the license's rules for loans depend on the system user; give the borrower's account name";
         return Err(ApiError::field("system_user", problem));
     }
     let outcome = caller
-        .decide(&api, &request.bytes, command(&api, borrow, &request.value))
+        .decide(&api, &request.bytes, command(&api, borrow, &request.value, system_user))
         .await?;
     let Outcome::Granted(allowance) = outcome.map_err(refusal)? else {
         return Err(ApiError::internal("a loan was neither granted nor rejected"));
@@ -130,10 +133,13 @@ pub(super) async fn borrow_seat(
     }))
 }
 
-/// Builds the command for a loan. A loan without units, rules or a project needs no details.
-fn command(api: &Api, borrow: Borrow, request: &BorrowRequest) -> Command {
+/// Builds the command for a loan. A loan needs no details if it has no units, rules or project, and its license records no names.
+fn command(api: &Api, borrow: Borrow, request: &BorrowRequest, system_user: Option<Arc<str>>) -> Command {
     let (license, named) = (borrow.license, request.named.clone().unwrap_or_default().0);
-    let is_shared = |ledger: &Ledger| ledger.rules(license).is_some() || ledger.unit_terms_of(license).is_some();
+    let is_shared = |ledger: &Ledger| {
+        let is_recorded = system_user.is_some() && ledger.keeps_system_users(license);
+        is_recorded || ledger.rules(license).is_some() || ledger.unit_terms_of(license).is_some()
+    };
     if named.is_empty() && request.project.is_none() && !api.cluster().ledger(is_shared) {
         return PutLoan {
             borrow,
@@ -143,7 +149,7 @@ fn command(api: &Api, borrow: Borrow, request: &BorrowRequest) -> Command {
     }
     let facts = Facts {
         user: request.email.as_deref().and_then(fact),
-        system_user: request.system_user.as_deref().and_then(fact),
+        system_user,
         host: borrow
             .client
             .as_ref()

@@ -15,6 +15,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::text::digits;
 use usher_api::http::time::Timestamp;
 use usher_licenses::licenses::assignments::actor_name;
+use usher_licenses::licenses::pools;
 use usher_licenses::licenses::view::named;
 use utoipa::{IntoParams, ToSchema};
 
@@ -23,6 +24,12 @@ use utoipa::{IntoParams, ToSchema};
 pub(crate) struct Loan {
     /// The public name of the loan's session.
     session: id::SessionName,
+    /// At a site: the name of the loan's pool. Omitted elsewhere.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pool: Option<String>,
+    /// The user's name in the operating system, if it was recorded. It is not verified.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    system_user: Option<String>,
     /// The host name that the machine reported. It is not verified.
     host: Option<String>,
     /// The address to which the seat is assigned, if it is a named seat.
@@ -46,6 +53,10 @@ impl Loan {
         let host = session.client.as_ref().and_then(|client| client.hostname());
         Some(Self {
             session: Id(session.hash.public()),
+            pool: pools::label(ledger, ledger.license(loan.license)?),
+            system_user: (ledger.holding(no))
+                .and_then(|holding| holding.demand.requester.system_user.as_deref())
+                .map(str::to_owned),
             host: host.map(str::to_owned),
             email: ledger
                 .assignment(loan.license, session.holder)

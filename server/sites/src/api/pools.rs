@@ -23,6 +23,8 @@ use usher_api::http::resource::Resource;
 use usher_api::http::text::{Handle, Name, UnitName};
 use usher_licenses::catalogue::plan_lookup::plan_of_request;
 use usher_licenses::licenses::list::{LicenseWithKey, existing};
+use usher_licenses::licenses::pools::{Naming, customer_named, plan_code, seats_left};
+use usher_licenses::sharing::removed_users::deny_in_new_pool;
 use usher_node::documents::id_of;
 use usher_reports::state::ReportsApi;
 use utoipa::ToSchema;
@@ -66,11 +68,12 @@ pub(crate) struct PoolUnit {
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewPool {
-    /// The pool's name, such as that of a department.
+    /// The pool's name, such as that of a department. Only pools of different plans can share a name.
     name: Name,
     /// A plan of the grant, such as `cad:pro`.
     plan: Handle,
-    /// The pool's seats. Default: all seats of the granted license, also after renewals.
+    /// The pool's seats. Default: the granted seats that the other pools leave, without overage. The only pool has
+    /// all seats, also after renewals.
     #[schema(maximum = 10_000_000)]
     seats: Option<u32>,
     /// The pool's amounts of the granted units. Default for each unit: what the other pools leave.
@@ -119,7 +122,7 @@ pub(super) fn pool(ledger: &Ledger, id: LicenseId) -> Option<Pool> {
     Some(Pool {
         id: Id(id),
         name: ledger.customer(license.customer)?.name.to_string(),
-        plan: format!("{}:{}", ledger.product(plan.product)?.code, plan.code),
+        plan: plan_code(ledger, plan.id),
         seats: ledger.pooled_seats(id),
         in_use: ledger.seats_in_use(id),
         revoked: is_revoked.then_some(true),
@@ -198,6 +201,7 @@ pub(super) async fn create_pool(
         seats,
         units,
     } = body.value;
+    api.cluster().barrier().await?;
     let (plan, prefix) = api.cluster().ledger(|ledger| {
         ledger.site().ok_or_else(|| impossible(NO_GRANT))?;
         let plan = plan_of_request(ledger, &plan)?;
@@ -207,14 +211,22 @@ pub(super) async fn create_pool(
     })?;
     let id = LicenseId::from_bytes(caller.derive(&api, "id"));
     let key = LicenseKey::new(&prefix, caller.derive(&api, "license key"));
-    let customer = CustomerId::from_bytes(*id_of(&[api.signer().cluster().as_str(), &*name]).as_bytes());
+    let customer = customer_of(&api, &caller, &name);
+    let naming = Naming {
+        pool: id,
+        name: name.to_string(),
+        customer,
+        plan,
+    };
+    let checked = api.cluster().ledger(|ledger| naming.check(ledger, &[]));
+    checked.map_err(|why| ApiError::field("name", why))?;
     let command = Command::CreateLicense(CreateLicense {
         id,
         plan,
         customer,
         key: api.lookup().license_key(key.reveal()),
         key_hint: key.hint().into(),
-        seats,
+        seats: seats.or_else(|| api.cluster().ledger(|ledger| seats_left(ledger, plan, id))),
         starts_at: None,
         expires_at: None,
         entitlements: Entitlements::new(),
@@ -224,10 +236,21 @@ pub(super) async fn create_pool(
     api.cluster().ledger(|ledger| check_units(ledger, plan, id, &units))?;
     ensure_customer(&api, &caller, customer, &name).await?;
     caller.change(&api, &body.bytes, command).await?;
+    deny_in_new_pool(&api, &caller, id).await?;
     if !units.is_empty() {
         set_units(&api, &caller, id, units).await?;
     }
     Ok(existing(&api, id, &key)?.created(&format!("/licenses/{id}")))
+}
+
+/// The customer that all pools of this name share. A new one's id follows from the name, so that concurrent calls agree,
+/// unless a renamed customer has that id.
+fn customer_of(api: &Api, caller: &Caller, name: &str) -> CustomerId {
+    let by_name = CustomerId::from_bytes(*id_of(&[api.signer().cluster().as_str(), name]).as_bytes());
+    let unused = CustomerId::from_bytes(caller.derive(api, "customer"));
+    api.cluster().ledger(|ledger| {
+        customer_named(ledger, name).unwrap_or_else(|| ledger.customer(by_name).map_or(by_name, |_| unused))
+    })
 }
 
 /// Rejects amounts that a new pool cannot get, before it is created.
@@ -277,7 +300,7 @@ async fn set_units(api: &Api, caller: &Caller, license: LicenseId, units: Counts
     Ok(())
 }
 
-/// Creates the customer that all pools of this name share, if it is missing.
+/// Creates a pool's customer, if it is missing.
 async fn ensure_customer(api: &Api, caller: &Caller, id: CustomerId, name: &str) -> Result<(), ApiError> {
     if api.cluster().ledger(|ledger| ledger.customer(id).is_none()) {
         let create = CreateCustomer {

@@ -67,19 +67,16 @@ pub(crate) struct ChargebackRow {
     expired_hours: BTreeMap<String, f64>,
 }
 
-impl Chargeback {
-    pub(in crate::statistics) fn of(
-        about: AboutFigure,
-        by: ChargebackBy,
-        accounts: BTreeMap<Option<Arc<str>>, Account>,
-    ) -> Self {
+impl ChargebackRow {
+    /// The rows by name, and then the one without a name.
+    pub(super) fn all(accounts: BTreeMap<Option<Arc<str>>, Account>) -> Vec<Self> {
         let shown = |hours: &BTreeMap<Arc<str>, f64>| {
             hours
                 .iter()
                 .map(|(name, hours)| (name.to_string(), rounded(*hours)))
                 .collect()
         };
-        let row = |(name, mut account): (Option<Arc<str>>, Account)| ChargebackRow {
+        let row = |(name, mut account): (Option<Arc<str>>, Account)| Self {
             name: name.as_deref().map(str::to_owned),
             sessions: account.sessions,
             seat_hours: rounded(account.hours.remove(Counter::SEATS).unwrap_or(0.0)),
@@ -90,33 +87,71 @@ impl Chargeback {
         };
         let mut items: Vec<_> = accounts.into_iter().map(row).collect();
         items.sort_by_key(|item| item.name.is_none());
+        items
+    }
+}
+
+impl Chargeback {
+    pub(in crate::statistics) fn of(
+        about: AboutFigure,
+        by: ChargebackBy,
+        accounts: BTreeMap<Option<Arc<str>>, Account>,
+    ) -> Self {
+        let items = ChargebackRow::all(accounts);
         Self {
             about,
             by,
-            units: names(&items, |item| &item.unit_hours),
-            features: names(&items, |item| &item.feature_hours),
+            units: names(items.iter(), |item| &item.unit_hours),
+            features: names(items.iter(), |item| &item.feature_hours),
             items,
         }
-    }
-
-    /// Returns the columns that depend on the data: one for each unit and counted feature, and those for expired time
-    /// if there is any.
-    fn hours(&self) -> Vec<(String, &'static str, Hours)> {
-        let kinds: [(_, Hours); 3] = [
-            ("hours", |item| &item.unit_hours),
-            ("hours", |item| &item.feature_hours),
-            ("expired_hours", |item| &item.expired_hours),
-        ];
-        let columns = |(suffix, of)| names(&self.items, of).into_iter().map(move |name| (name, suffix, of));
-        kinds.into_iter().flat_map(columns).collect()
     }
 }
 
 type Hours = fn(&ChargebackRow) -> &BTreeMap<String, f64>;
 
-fn names(items: &[ChargebackRow], of: Hours) -> Vec<String> {
-    let names: BTreeSet<_> = items.iter().flat_map(|item| of(item).keys()).collect();
+fn names<'a>(items: impl Iterator<Item = &'a ChargebackRow>, of: Hours) -> Vec<String> {
+    let names: BTreeSet<_> = items.flat_map(|item| of(item).keys()).collect();
     names.into_iter().cloned().collect()
+}
+
+/// The columns of a table of these rows.
+pub(super) struct Columns {
+    by: ChargebackBy,
+    /// The columns that depend on the data: one for each unit and counted feature, and those for expired time if there
+    /// is any.
+    hours: Vec<(String, &'static str, Hours)>,
+}
+
+impl Columns {
+    pub(super) fn of<'a>(by: ChargebackBy, items: &(impl Iterator<Item = &'a ChargebackRow> + Clone)) -> Self {
+        let kinds: [(_, Hours); 3] = [
+            ("hours", |item| &item.unit_hours),
+            ("hours", |item| &item.feature_hours),
+            ("expired_hours", |item| &item.expired_hours),
+        ];
+        let columns = |(suffix, of)| names(items.clone(), of).into_iter().map(move |name| (name, suffix, of));
+        let hours = kinds.into_iter().flat_map(columns).collect();
+        Self { by, hours }
+    }
+
+    pub(super) fn headings(&self) -> Vec<String> {
+        let by = match self.by {
+            ChargebackBy::Project => "project",
+            ChargebackBy::Group => "group",
+            ChargebackBy::User => "user",
+        };
+        let fixed = [by].into_iter().chain(Chargeback::COLUMNS.iter().copied());
+        let further = self.hours.iter().map(|(name, suffix, _)| format!("{name}_{suffix}"));
+        fixed.map(str::to_owned).chain(further).collect()
+    }
+
+    pub(super) fn cells(&self, item: &ChargebackRow) -> Vec<String> {
+        let name = item.name.as_deref().unwrap_or("unknown").to_owned();
+        let further = (self.hours.iter()).map(|(name, _, of)| of(item).get(name).copied().unwrap_or(0.0));
+        let hours = [item.seat_hours].into_iter().chain(further).map(text);
+        [name, item.sessions.to_string()].into_iter().chain(hours).collect()
+    }
 }
 
 impl Table for Chargeback {
@@ -125,30 +160,12 @@ impl Table for Chargeback {
     const COLUMNS: &'static [&'static str] = &["sessions", "seat_hours"];
 
     fn columns(&self) -> Vec<String> {
-        let by = match self.by {
-            ChargebackBy::Project => "project",
-            ChargebackBy::Group => "group",
-            ChargebackBy::User => "user",
-        };
-        let fixed = [by].into_iter().chain(Self::COLUMNS.iter().copied()).map(str::to_owned);
-        let further = self
-            .hours()
-            .into_iter()
-            .map(|(name, suffix, _)| format!("{name}_{suffix}"));
-        fixed.chain(further).collect()
+        Columns::of(self.by, &self.items.iter()).headings()
     }
 
     fn rows(&self) -> Vec<Vec<String>> {
-        let columns = self.hours();
-        let row = |item: &ChargebackRow| {
-            let name = item.name.as_deref().unwrap_or("unknown").to_owned();
-            let further = columns
-                .iter()
-                .map(|(name, _, of)| of(item).get(name).copied().unwrap_or(0.0));
-            let hours = [item.seat_hours].into_iter().chain(further).map(text);
-            [name, item.sessions.to_string()].into_iter().chain(hours).collect()
-        };
-        self.items.iter().map(row).collect()
+        let columns = Columns::of(self.by, &self.items.iter());
+        self.items.iter().map(|item| columns.cells(item)).collect()
     }
 
     fn period(&self) -> Option<&AboutFigure> {
