@@ -285,3 +285,17 @@ def test_raising_a_pool_warns_that_another_pool_still_uses_the_units(vendor, sit
 
     open_console(tab, site, f"/licenses/{raised['id']}")
     inspect(tab, "raised", "still use 8 of this pool's 40 cores")
+
+
+def test_site_has_one_chargeback_and_a_pool_shows_its_overage(vendor, site, tab):
+    run(site, "grant install", issue_grant(vendor, site, *run(vendor, "license list")["items"]))
+    pools = [run(site, f"grant pool {name} --plan cad:pro --seats 6 --unit cores=8") for name in ("Design", "Lab")]
+    for pool, user in zip(pools, ("ann", "rob"), strict=True):
+        body = {"license_key": pool["license_key"], "hardware_id": f"machine-of-{user}", "use": {"cores": 1}}
+        site.client().must("POST", "/licenses/acquire", body, usher_protocol="2", usher_user=user)
+    open_console(tab, site, "/sites")
+    expect(tab.page.get_by_role("table", name="Chargeback").get_by_role("row", name="rob")).to_contain_text("Lab")
+    assert re.match(r"month,pool,plan,user,.*\n.*,Design,cad:pro,ann,1,", save(tab, "Chargeback as CSV").read_text())
+    tab.page.get_by_role("link", name="Lab", exact=True).click()
+    tab.sees("12 seats together, and 10 were bought")
+    tab.sees("the end of the site's grant")

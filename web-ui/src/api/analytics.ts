@@ -80,6 +80,12 @@ export function statisticQuery<T extends object>(license: string, name: Statisti
   });
 }
 
+/** Downloads the chargeback of a whole site. */
+export async function downloadSiteChargeback(asked: { month: string; by: string }, format: 'json' | 'csv') {
+  const answer = await get(`/api/v1/grant/chargeback?${new URLSearchParams({ ...asked, format })}`);
+  download(`chargeback_${asked.by}_${asked.month}.${format}`, await answer.blob());
+}
+
 /** Downloads a statistic as a file. A plain link would not work, because the call may need a token in its header. */
 export async function downloadStatistic(
   license: License,

@@ -34,6 +34,8 @@ const COMMANDS: { [name: string]: { action?: string; done?: string } } = {
   end_sessions: { action: "end a license's sessions", done: 'All sessions ended' },
   found_cluster: { action: 'create the cluster', done: 'Cluster created' },
   request_grant: { action: 'request a grant', done: 'Grant requested' },
+  remove_users: { action: 'remove users from the site', done: 'Users removed from the site' },
+  restore_users: { action: 'restore users at the site', done: 'Users restored at the site' },
   install_grant: { action: 'install a grant', done: 'Grant installed' },
   add_root_key: { action: 'add a root key', done: 'Root key added' },
   remove_root_key: { action: 'remove a root key', done: 'Root key removed' },

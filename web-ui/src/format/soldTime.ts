@@ -4,14 +4,18 @@ import type { License } from '../api/queries';
 import { DAY, dateText, durationText } from './time';
 
 type Part = Pick<Schemas['OriginPart'], 'from' | 'until' | 'text'> & { kind: Schemas['OriginKind'] | 'late' };
-type Dates = Pick<License, 'starts_at' | 'expires_at' | 'late_seconds' | 'origins' | 'falls_back_to' | 'fell_back'>;
+type Dates = Pick<
+  License,
+  'starts_at' | 'expires_at' | 'late_seconds' | 'origins' | 'falls_back_to' | 'fell_back' | 'ends_with_grant'
+>;
 
 /** The parts in their order. One without `until` has no end, unless nothing was paid. */
 export function timeParts(license: Dates, plan: string): Part[] {
   const { expires_at, late_seconds, origins, falls_back_to, fell_back } = license;
   const end = fell_back?.at ?? expires_at;
+  const source = license.ends_with_grant ? ", the end of the site's grant" : '';
   const parts: Part[] = origins?.end.parts.filter(({ kind }) => kind !== 'free') ?? [
-    { kind: 'sold', until: end, text: end ? `Valid until ${dateText(end)}` : 'Valid without an end' },
+    { kind: 'sold', until: end, text: end ? `Valid until ${dateText(end)}${source}` : 'Valid without an end' },
   ];
   if (end && late_seconds) {
     const until = new Date(Date.parse(end) + late_seconds * 1000).toISOString();

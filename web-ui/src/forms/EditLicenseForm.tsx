@@ -76,7 +76,11 @@ export function EditLicenseForm({ license, onClose }: { license: License; onClos
       />
       <SeatsInput
         label={countsComputers(plan ?? license) ? 'Computers' : 'Seats'}
-        description={`Leave empty to use the plan's number${plan ? ` (${seatNumber(plan.seats)})` : ''}.`}
+        description={
+          isSite
+            ? 'Only a pool that has all granted seats can leave this empty. It then follows renewals.'
+            : `Leave empty to use the plan's number${plan ? ` (${seatNumber(plan.seats)})` : ''}.`
+        }
         fallback={plan?.seats}
         {...form.getInputProps('seats')}
       />

@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { type Customer, queries } from '../api/queries';
+import { useIsSite } from '../api/sites';
 import { useSave } from '../api/useSave';
 import { useDraft } from '../drafts';
 import { countsComputers, seatNumber } from '../format/seats';
@@ -26,6 +27,7 @@ export function NewLicenseForm(props: {
   onDone: (license: Created) => void;
 }) {
   const plans = useQuery(queries.allPlans);
+  const isSite = useIsSite();
   const form = useForm({
     initialValues: {
       customer: props.customer?.id ?? '',
@@ -92,7 +94,11 @@ export function NewLicenseForm(props: {
       <PlanSelect {...form.getInputProps('plan')} />
       <SeatsInput
         label={plan && countsComputers(plan) ? 'Computers' : 'Seats'}
-        description={`Leave empty to use the plan's number${plan ? ` (${seatNumber(plan.seats)})` : ''}.`}
+        description={
+          isSite
+            ? 'Leave empty to get the granted seats that the other pools leave.'
+            : `Leave empty to use the plan's number${plan ? ` (${seatNumber(plan.seats)})` : ''}.`
+        }
         fallback={plan?.seats}
         {...form.getInputProps('seats')}
       />

@@ -34,7 +34,7 @@ import { hasNamedSeats, NamedSeats } from '../seats/NamedSeats';
 import { OfflineApps } from '../seats/OfflineApps';
 import { TemporaryTerms } from '../seats/TemporaryTerms';
 import { Sharing } from '../sharing/Sharing';
-import { Callout } from '../ui/Callout';
+import { Callout, Warnings } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
 import { CustomerLink } from '../ui/CustomerName';
 import { FactList } from '../ui/FactList';
@@ -102,6 +102,7 @@ function Shown({ license }: { license: License }) {
           {['Only the site knows what is in use now.', ...(license.site_notices ?? [])].join(' ')}
         </Callout>
       )}
+      {license.pool && <Warnings warnings={license.site_notices} />}
       {license.fell_back && license.status !== 'revoked' && (
         <Callout title={`The customer is now on ${license.plan.name}`}>
           {`${license.fell_back.from.name} ended on ${dateText(license.fell_back.at)}. It returns with the same key when the customer pays, or when you extend the license.`}

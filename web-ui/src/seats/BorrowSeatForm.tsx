@@ -97,11 +97,12 @@ export function BorrowSeatForm({ license, onClose }: { license: License; onClose
           {...form.getInputProps('use')}
         />
       )}
-      {Boolean(unit || license.rules) && (
+      {Boolean(unit || license.rules || license.pool) && (
         <SimpleGrid cols={2} spacing="sm">
           <TextInput
             label="System user"
             description="For rules and chargeback"
+            placeholder="As in the request"
             {...form.getInputProps('system_user')}
           />
           <TextInput label="Project" description="For rules and chargeback" {...form.getInputProps('project')} />

@@ -26,7 +26,9 @@ const COLUMNS: Column<Loan>[] = [
     cell: (loan) => (
       <div>
         <b>{computer(loan)}</b>
-        <div className="dim small">{[loan.email, countsText(loan.units)].filter(Boolean).join(' · ')}</div>
+        <div className="dim small">
+          {[loan.email ?? loan.system_user, countsText(loan.units)].filter(Boolean).join(' · ')}
+        </div>
       </div>
     ),
   },

@@ -2,6 +2,7 @@ import { Box } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { queries } from '../api/queries';
 import { grantQuery } from '../api/sites';
+import { withReadableTimes } from '../format/time';
 import { Callout } from '../ui/Callout';
 
 /** Warns of the end of a site's grant. */
@@ -10,7 +11,7 @@ export function GrantWarning() {
   const warning = useQuery({ ...grantQuery, enabled: isSite }).data?.warning;
   return warning ? (
     <Box mb="md">
-      <Callout tone="warn">{warning}</Callout>
+      <Callout tone="warn">{withReadableTimes(warning)}</Callout>
     </Box>
   ) : null;
 }

@@ -7,7 +7,7 @@ import type { InstalledGrant } from '../api/sites';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
 import { seatNumber } from '../format/seats';
-import { dateText } from '../format/time';
+import { dateText, withReadableTimes } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { countsText } from '../format/units';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
@@ -22,6 +22,7 @@ import { Table } from '../ui/Table';
 import { EndDate } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 import { saveFile } from './files';
+import { SiteChargeback } from './SiteChargeback';
 import { InstallForm, PoolForm, RootForm, UsageReport } from './siteForms';
 import { additionsText, spareSeats, spareUnits, unitsText } from './units';
 
@@ -59,7 +60,7 @@ export function OwnGrant({ installed }: { installed: InstalledGrant }) {
   );
   return (
     <PageLayout title="This site" about="What your vendor allows this cluster to hand out" actions={actions}>
-      {warning && <Callout tone="warn">{warning}</Callout>}
+      {warning && <Callout tone="warn">{withReadableTimes(warning)}</Callout>}
       {uncovered && (
         <Callout tone="bad" title="These pools are suspended, because the grant has no license for them">
           <ul>
@@ -95,6 +96,7 @@ export function OwnGrant({ installed }: { installed: InstalledGrant }) {
       {grant?.licenses.map((license) => (
         <Pools key={license.id} license={license} installed={installed} />
       ))}
+      {installed.pools.length > 0 && <SiteChargeback />}
       {dialog === 'install' && <InstallForm onClose={close} />}
       {dialog === 'root' && <RootForm onClose={close} />}
       {dialog === 'usage' && grant && <UsageReport grant={grant} onClose={close} />}

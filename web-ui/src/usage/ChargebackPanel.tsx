@@ -13,9 +13,11 @@ import { Status } from '../ui/Status';
 import { type Column, Table } from '../ui/Table';
 import { StatisticHead } from './StatisticHead';
 
-type Row = Schemas['ChargebackRow'];
+type Row = Schemas['ChargebackRow'] & Partial<Schemas['ChargedPool']>;
 
-const NAMES: { [by in Chargeback['by']]: string } = { project: 'Project', group: 'Group', user: 'User' };
+type By = Chargeback['by'];
+
+const NAMES: { [by in By]: string } = { project: 'Project', group: 'Group', user: 'User' };
 
 /** How many of the largest rows are listed. The file has all. */
 const LISTED = 10;
@@ -23,11 +25,11 @@ const LISTED = 10;
 const hours = (hours = 0) => hours.toLocaleString('en', { maximumFractionDigits: 1 });
 
 /**
- * Usage by project, group or user. For a license without units and rules, it is shown only if a session named a
- * project.
+ * Usage by project, group or user. For a license that is no pool and has neither units nor rules, it is shown only if
+ * a session named a project.
  */
 export function ChargebackPanel({ license, asked: period }: { license: License; asked: StatisticParameters }) {
-  const [by, setBy] = useState<Chargeback['by']>('project');
+  const [by, setBy] = useState<By>(license.pool ? 'user' : 'project');
   const [days, setDays] = useState({ first: '', last: '' });
   const asked = {
     by,
@@ -36,7 +38,8 @@ export function ChargebackPanel({ license, asked: period }: { license: License; 
   };
   const chargeback = useQuery(statisticQuery<Chargeback>(license.id, 'chargeback', asked));
   const isTouched = by !== 'project' || days.first !== '' || days.last !== '';
-  if (!license.units && !license.rules && !isTouched && !chargeback.data?.items.some(({ name }) => name)) return null;
+  const recordsNames = license.pool || license.units || license.rules;
+  if (!recordsNames && !isTouched && !chargeback.data?.items.some(({ name }) => name)) return null;
   return (
     <Panel>
       <StatisticHead
@@ -47,14 +50,7 @@ export function ChargebackPanel({ license, asked: period }: { license: License; 
         asked={asked}
       />
       <Group align="start" gap="sm" mb="sm">
-        <SegmentedControl
-          mt={21}
-          size="xs"
-          aria-label="Group by"
-          data={Object.entries(NAMES).map(([value, label]) => ({ value, label }))}
-          value={by}
-          onChange={(value) => setBy(value as Chargeback['by'])}
-        />
+        <GroupBy value={by} onChange={setBy} />
         <PeriodInputs
           size="xs"
           days={{ ...days, first: days.first || dateInputValue(period.from, UTC) }}
@@ -63,17 +59,40 @@ export function ChargebackPanel({ license, asked: period }: { license: License; 
         />
       </Group>
       {!periodError(chargeback.error) && (
-        <QueryResult query={chargeback}>{(data) => <Rows chargeback={data} />}</QueryResult>
+        <QueryResult query={chargeback}>{(data) => <ChargebackRows chargeback={data} />}</QueryResult>
       )}
     </Panel>
   );
 }
 
+export function GroupBy({ value, onChange }: { value: By; onChange: (by: By) => void }) {
+  return (
+    <SegmentedControl
+      mt={21}
+      size="xs"
+      aria-label="Group by"
+      data={Object.entries(NAMES).map(([value, label]) => ({ value, label }))}
+      value={value}
+      onChange={(value) => onChange(value as By)}
+    />
+  );
+}
+
 const UNITS_LISTED = 6;
 
-function Rows({ chargeback }: { chargeback: Chargeback }) {
+const POOL_COLUMNS: Column<Row>[] = [
+  { label: 'Pool', wrap: true, cell: ({ pool }) => pool },
+  { label: 'Plan', wide: true, cell: ({ plan }) => plan },
+];
+
+/** The largest rows of a license's chargeback, or of a whole site's. */
+export function ChargebackRows(props: {
+  chargeback: Pick<Chargeback, 'by' | 'complete' | 'at_site'> & { items: Row[] };
+}) {
+  const { chargeback } = props;
   const { by, items, complete } = chargeback;
-  const units = [...chargeback.units, ...chargeback.features];
+  const names = (of: 'unit_hours' | 'feature_hours') => new Set(items.flatMap((row) => Object.keys(row[of])).sort());
+  const units = [...names('unit_hours'), ...names('feature_hours')];
   const hoursOf = (row: Row, unit: string) => row.unit_hours[unit] ?? row.feature_hours[unit] ?? 0;
   const expired = items.reduce((all, { expired_sessions }) => all + expired_sessions, 0);
   if (chargeback.at_site) return <EmptyState title="Only the site has names" />;
@@ -92,8 +111,9 @@ function Rows({ chargeback }: { chargeback: Chargeback }) {
       <Table
         label="Chargeback"
         rows={[...items].sort((one, other) => other.seat_hours - one.seat_hours).slice(0, LISTED)}
-        id={({ name }) => name ?? ''}
+        id={({ license, name }) => `${license} ${name ?? ''}`}
         columns={[
+          ...(items[0]?.pool ? POOL_COLUMNS : []),
           { label: NAMES[by], wrap: true, cell: ({ name }) => name ?? <span className="dim">unknown</span> },
           { label: 'Sessions', align: 'right', cell: ({ sessions }) => sessions.toLocaleString('en') },
           { label: 'Hours of seats', align: 'right', cell: ({ seat_hours }) => hours(seat_hours) },

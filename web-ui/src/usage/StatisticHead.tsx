@@ -5,7 +5,9 @@ import type { ReactNode } from 'react';
 import { downloadStatistic, type Statistic, type StatisticParameters } from '../api/analytics';
 import { queries } from '../api/queries';
 
-/** A statistic's title with its download buttons. */
+type Format = 'csv' | 'json';
+
+/** The title of a license's statistic, with its download buttons. */
 export function StatisticHead(props: {
   title: string;
   about?: ReactNode;
@@ -14,10 +16,16 @@ export function StatisticHead(props: {
   asked: StatisticParameters;
 }) {
   const client = useQueryClient();
-  const download = (format: 'csv' | 'json') =>
-    client
-      .fetchQuery(queries.license(props.license))
-      .then((license) => downloadStatistic(license, props.statistic, props.asked, format))
+  const save = async (format: Format) =>
+    downloadStatistic(await client.fetchQuery(queries.license(props.license)), props.statistic, props.asked, format);
+  return <DownloadHead title={props.title} about={props.about} save={save} />;
+}
+
+/** A title with a download button for each format. */
+export function DownloadHead(props: { title: string; about?: ReactNode; save: (format: Format) => Promise<void> }) {
+  const download = (format: Format) =>
+    props
+      .save(format)
       .catch((error: Error) =>
         notifications.show({ color: 'red', title: 'The download failed', message: error.message }),
       );
