@@ -476,7 +476,16 @@ fn wrong_values(name: &str, valid: &Value) -> Vec<String> {
         Value::Number(_) => &["-1", "1.5", "1e30", "18446744073709551616", "\"1\"", "true", "{}"],
         Value::Bool(_) if ["list_machines", "redeemable"].contains(&name) => &["0", "\"true\"", "{}"],
         Value::Bool(_) => &["0", "\"true\"", "null", "{}"],
-        Value::Array(_) if ["features", "license_keys", "remove_entitlements", "remove_units"].contains(&name) => {
+        Value::Array(_)
+            if [
+                "features",
+                "license_keys",
+                "names",
+                "remove_entitlements",
+                "remove_units",
+            ]
+            .contains(&name) =>
+        {
             &["{}", "\"GPU\"", "null", "[null]", "[5]", "[\"\"]"]
         }
         Value::Array(names) if name == "groups" && !names.is_empty() => &["{}", "\"cfd\"", "[null]", "[5]", "[\"\"]"],
