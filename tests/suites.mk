@@ -65,7 +65,7 @@ reference: sdk-reference $(KIT) server ## Write docs/openapi.json and the genera
 verifiers: network-namespace $(KIT) build ## Give invalid tokens, grants and audit exports to the Rust and Python verifiers: INPUTS=n CHANGES=n SEED=n
 	INPUTS=$(INPUTS) CHANGES=$(CHANGES) SEED=$(SEED) $(PYTEST) -rP tests/verifiers
 
-sites: network-namespace released $(KIT) server ## Test a vendor and its sites in separate networks: grants, renewals, copies
+sites: network-namespace debian/certificates released $(KIT) server ## Test a vendor and its sites in separate networks: grants, renewals, copies
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/sites --numprocesses 2 -m 'not old_release' $(CHOSEN)
 
 years-test: network-namespace debian/certificates $(KIT) server ## Keep real nodes and a site off across the ends of certificates, grants and tokens

@@ -74,7 +74,10 @@ fn the_generator_makes_every_command() {
         .map(|(_, command)| command.name().to_owned())
         .collect();
     missing.extend(examples::sales::statements().iter().map(examples::variant_name));
-    let of_meters = examples::meters::commands().map(|command| command.name().to_owned());
+    let of_meters = examples::meters::commands()
+        .into_iter()
+        .chain(examples::site::commands_with_meters());
+    let of_meters: Vec<_> = of_meters.map(|command| command.name().to_owned()).collect();
     reach::all(&meters::run(200..201), |run| {
         let accepted = check(run);
         missing.retain(|name| !accepted.contains(name));

@@ -225,9 +225,12 @@ proptest! {
                 if follows_statements(&old, &asked.command) {
                     continue;
                 }
-                // A grant also excludes a license that is suspended already.
-                if matches!(asked.command.clone().into_current_shape(), Command::PutGrant(_))
-                    && old.licenses(None).any(|it| matches!(it.status, LicenseStatus::Suspended { .. }))
+                // A grant also excludes a license that is suspended already, leaves the pools no overage, and ends the
+                // sessions of other pools.
+                if let Command::PutGrant(put) = asked.command.clone().into_current_shape()
+                    && (old.licenses(None).any(|it| matches!(it.status, LicenseStatus::Suspended { .. }))
+                        || put.licenses.iter().any(|it| it.plan_terms().overage_max > 0)
+                        || old.licenses(None).filter(|it| old.seats_in_use(it.id) > 0).count() > 1)
                 {
                     return Ok(());
                 }

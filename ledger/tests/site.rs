@@ -177,6 +177,47 @@ fn a_grant_with_fewer_seats_shrinks_the_pools_and_ends_the_newest_sessions() {
     assert!(matches!(world.acquire(1, 0), Some(Rejection::LicenseSuspended { .. })));
 }
 
+/// A site of the newest version with 10 seats and an overage of 2, whose pools 0 and 2 have these seats.
+fn with_pools(shares: [u32; 2]) -> World {
+    let mut world = World::new([seats(2), seats(2)]);
+    world.command(random::cluster::raise(6));
+    world.command(with_overage(1, 10));
+    assert!(world.resize(2, 0) && world.resize(0, shares[0]) && world.resize(2, shares[1]));
+    world
+}
+
+fn with_overage(serial: u8, count: u32) -> Command {
+    let terms = PlanTerms {
+        overage_max: 2,
+        ..seats(count)
+    };
+    grant(serial, [(0, terms)], DAY)
+}
+
+#[test]
+fn a_smaller_grant_keeps_only_the_overage_that_the_pools_had() {
+    for (before, after) in [([6, 4], [5, 3]), ([6, 5], [5, 4])] {
+        let mut world = with_pools(before);
+        for (pool, holder) in (0..6).map(|it| (0, it)).chain((0..4).map(|it| (2, it))) {
+            assert_eq!(world.acquire(pool, holder), None);
+        }
+        world.command(with_overage(2, 8));
+        let [first, _, second] = world.seats();
+        assert_eq!([first, second], after.map(|seats| (seats, seats)));
+    }
+}
+
+#[test]
+fn a_smaller_grant_ends_the_sessions_of_the_pool_that_is_above_its_share() {
+    let mut world = with_pools([5, 5]);
+    for (pool, holder) in (0..5).map(|it| (0, it)).chain((0..3).map(|it| (2, it))) {
+        assert_eq!(world.acquire(pool, holder), None);
+    }
+    world.command(with_overage(2, 6));
+    let [first, _, second] = world.seats();
+    assert_eq!([first, second], [(3, 3); 2]);
+}
+
 #[test]
 fn a_renewal_extends_the_pools_and_moves_them_to_the_new_plan() {
     let mut world = World::new([seats(2), seats(2)]);

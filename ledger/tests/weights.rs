@@ -440,7 +440,7 @@ const NOT_BY_CUSTOMERS: &str = "tick create_product update_product create_plan u
     set_retention set_extra_seats end_extra_seats install_grant install_grant_with install_grant_with_units
     install_grant_with_settings set_kind_of_seat set_plan_units set_plan_settings set_license_dates set_license_settings
     extend_trial renew_license move_license change_units restart_turns end_sessions create_license note_use erase
-    state_license undo_change";
+    state_license undo_change install_grant_part import_use";
 
 /// Commands that only remove rows, or store a part of what one of the weighed commands stores.
 const SMALLER: &str = "acquire acquire_by_user acquire_by_address borrow_seat borrow_seat_with borrow_seat_with_details

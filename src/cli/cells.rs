@@ -51,6 +51,10 @@ pub(super) fn number(member: impl Member) -> Cell {
     Cell::number(member.into_text())
 }
 
+pub(super) fn or_unlimited(amount: Option<u64>) -> Cell {
+    Cell::number(amount.map_or_else(|| "unlimited".to_owned(), |it| it.to_string()))
+}
+
 /// `yes` for true, and `no` for false or a missing member.
 pub(super) fn yes(flag: impl Into<Option<bool>>) -> Cell {
     Cell::new(if flag.into() == Some(true) { "yes" } else { "no" })

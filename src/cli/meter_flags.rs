@@ -101,7 +101,7 @@ impl MeterFlags {
 }
 
 /// A meter in the syntax of the flag.
-fn text(name: &str, meter: &PlanMeter) -> String {
+pub(super) fn text(name: &str, meter: &PlanMeter) -> String {
     let or_unlimited = |amount: Option<u64>| amount.map_or_else(|| "unlimited".to_owned(), |it| it.to_string());
     let seat = if meter.per_seat() == Some(true) { "/seat" } else { "" };
     let period = super::cells::text(meter.period());

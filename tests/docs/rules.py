@@ -155,7 +155,7 @@ RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
     ("docs/manage/schedulers.md", "sh", "#!/bin/sh", Elsewhere("a scheduler runs it")),
     *((f"docs/manage/{page}.md", "sh", "", lambda reader: reader.pool.type_and_remember) for page in POOL_PAGES),
     ("docs/manage/audit.md", "sh", "python", lambda reader: reader.with_scripts),
-    ("docs/sell/sites.md", "sh", "", Elsewhere("`make sites` runs it")),
+    *((page, "sh", "", Elsewhere("`make sites` runs it")) for page in ("docs/sell/sites.md", "docs/operate/site.md")),
     *(
         ("docs/operate/kubernetes.md", "sh", start, Elsewhere("`make rollouts-test` runs it"))
         for start in ("helm -n usher template", "kubectl -n usher annotate")

@@ -39,6 +39,7 @@ fn request(vendor: &TestServer, version: Option<u32>) -> String {
             root: AuditHash([1; 32]),
         },
         continues: Vec::from_iter(stated),
+        counts: Vec::new(),
     };
     trust::sign_request(&site_key(), &claims).unwrap()
 }

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 from itertools import count
 
 from .world import Installation
@@ -38,3 +39,20 @@ def hold(site: Installation, key: str, *machines: str) -> None:
         body = json.dumps({"license_key": key, "hardware_id": f"machine-of-{machine}"})
         post = f"-H 'Usher-Protocol: 2' -H 'Content-Type: application/json' -d '{body}'"
         site.run(f'curl -fsS --cacert "$USHER_CACERT" {post} {site.url()}/api/v1/licenses/acquire')
+
+
+def back_up(place: Installation) -> None:
+    # The first call may return a scheduled backup that began earlier.
+    place.run("usher backup create && usher backup create")
+    place.run(f"rm -rf {place.home}/saved; cp -r {place.home}/backups {place.home}/saved")
+
+
+def restore(original: Installation, place: Installation) -> None:
+    """Starts `place` from the last backup that `back_up` has made of `original`."""
+    if place is original:
+        place.nodes[1].kill()
+        shutil.rmtree(place.nodes[1].data)
+    now = "$(date -u +%FT%H:%MZ)"
+    place.usher(f"backup restore {original.home}/saved --key-file {original.home.name}.key --now {now}")
+    place.environment |= {name: original.environment[name] for name in ("USHER_URL", "USHER_TOKEN", "USHER_CACERT")}
+    place.start()

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 from typing import Any
 
 from usher_kit import until
 
+from .steps import back_up, restore
 from .world import Installation, World
 
 
@@ -72,35 +72,40 @@ def test_cloned_site_is_detected_and_a_lost_grant_file_is_not_mistaken_for_a_clo
     vendor.refuses("grant import-usage usage", "not signed by a site")
 
 
-def test_a_restored_site_serves_at_once_and_renews_when_the_vendor_allows_it(world: World) -> None:
-    (vendor, sold), site, restored = world.vendor(), world.cluster("site"), world.cluster("restored")
-    site.environment |= {
-        "USHER_BACKUP__RECOVERY_KEY": site.usher("backup key --out recovery.key")["recovery_key"],
-        "USHER_BACKUP__DESTINATION": f"{site.home}/backups",
-    }
-    site.found("usher init --root vendor-root.json")
+def test_a_restored_site_installs_its_last_grant_again_and_takes_the_place_of_the_original(world: World) -> None:
+    (vendor, sold), site, restored = world.vendor(), world.site(backups=True), world.cluster("restored")
     renew(vendor, site, f"--license {sold}")
     key = site.usher("grant pool All --plan cad:pro")["license_key"]
-    # Back up twice, because the first call may return a scheduled backup that began before the pool was created.
-    site.run("usher backup create && usher backup create")
+    back_up(site)
     site.seats(key, "b", "c")
     site.usher("grant usage --out whole.usage")
     vendor.usher("grant import-usage whole.usage")
+    renew(vendor, site)
 
-    now = time.strftime("%Y-%m-%dT%H:%MZ", time.gmtime())
-    restored.usher(f"backup restore {site.home}/backups --key-file recovery.key --now {now}")
-    restored.environment |= {name: site.environment[name] for name in ("USHER_URL", "USHER_TOKEN", "USHER_CACERT")}
-    restored.start()
+    restore(site, restored)
+    assert restored.usher("grant install grant")["grant"]["serial"] == 2
     assert restored.seats(key, "a") == ["gold"]
     restored.usher("grant usage --out later.usage")
     usage = vendor.usher("grant import-usage later.usage")["usage"]
     assert (usage["licenses"][0]["peak"], len(usage["gaps"])) == (2, 1)
 
-    refused(vendor, restored, "restored")
-    renew(vendor, restored, "--allow")
+    request(restored)
+    assert "only the restored site can renew" in vendor.said("grant issue request --out restored.grant")
+    restored.usher("grant install restored.grant")
     renew(vendor, restored)
     # Backends name the site by this key.
     assert restored.usher("key show")["public_key"] == site.usher("key show")["public_key"]
-    record = refused(vendor, site, "copied")
-    assert record["allowed"] == 1
-    assert [refusal["reason"] for refusal in record["refusals"]] == ["copied", "restored"]
+    assert refused(vendor, site, "copied")["allowed"] == 1
+
+
+def test_a_restored_copy_is_refused_if_the_original_has_renewed_since(world: World) -> None:
+    (vendor, sold), site, restored = world.vendor(), world.site(backups=True), world.cluster("restored")
+    renew(vendor, site, f"--license {sold}")
+    back_up(site)
+    restore(site, restored)
+    restored_by = restored.usher("grant renew")["request"]["at"]
+    until(lambda: site.usher("grant renew")["request"]["at"] > restored_by)
+    renew(vendor, site)
+    restored.refuses("grant install grant", "another copy of the site")
+    refused(vendor, restored, "restored")
+    renew(vendor, restored, "--allow")

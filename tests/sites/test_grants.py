@@ -73,10 +73,10 @@ def test_three_node_site_serves_seats_reports_usage_and_renews_its_grant_without
     site.usher(f"grant renew --out 2.request --url {site.url(2)}")
     vendor.usher("grant issue 2.request --expires 60d --out 2.grant")
     renewed = site.usher("grant install 2.grant")
-    assert [(pool["seats"], pool["in_use"]) for pool in renewed["pools"]] == [(2, 3), (1, 0)]
-    assert site.seats(lab["license_key"], "a") == ["SEAT_LIMIT_REACHED"]
+    assert [(pool["seats"], pool["in_use"]) for pool in renewed["pools"]] == [(2, 2), (1, 1)]
+    assert site.seats(lab["license_key"], "b") == ["SEAT_LIMIT_REACHED"]
     for node in (1, 2, 3):
-        assert site.seats(design["license_key"], f"designer-{node}", node=node) == ["silver"]
+        assert site.seats(design["license_key"], "designer-1", node=node) == ["silver"]
         assert (
             json.loads(site.get(f"{site.url(node)}/api/v1/cluster"))["certified_until"]
             == renewed["grant"]["expires_at"]
@@ -180,8 +180,9 @@ def test_site_warns_before_its_grant_expires_then_stops_and_resumes_after_a_rene
         )
         return str(site.usher("grant install site.grant")["warning"])
 
-    assert renew("31d") == "None"
-    for life, days in (("29d", 30), ("15d", 30), ("13d", 14), ("4d", 14), ("2d", 3)):
+    # A short grant is not warned of from its first day.
+    assert [renew("31d"), renew("15d")] == ["None"] * 2
+    for life, days in (("13d", 14), ("4d", 14), ("2d", 3)):
         assert f"within {days} days" in renew(life)
     assert "within 3 days" in site.shell("usher status").stdout
     assert "\nusher_grant_expiry_timestamp_seconds " in site.metrics()
@@ -291,9 +292,9 @@ def test_pool_left_without_seats_by_a_smaller_grant_is_reported_until_it_has_sea
     site.usher("grant pool Design --plan cad:pro --seats 8")
     lab = site.usher("grant pool Lab --plan cad:pro --seats 1")
     shrunk = renew(2, 1)
-    assert "pool Design from 8 to 2" in shrunk and "pool Lab from 1 to 0" in shrunk
-    spare = "The pool Lab has no seats. The pools of cad:pro have only 2 of its 9 granted seats."
+    assert "pool Design from 8 to 1" in shrunk and "pool Lab from 1 to 0" in shrunk
+    spare = "The pool Lab has no seats. The pools of cad:pro have only 1 of its 9 granted seats."
     assert spare in renew(3, 9) and spare in notices()
     site.usher(f"license update {lab['id']} --seats 1")
     assert "pool" not in notices()
-    assert "only 3 of its 9" in site.usher("grant status")["notices"][0]
+    assert "only 2 of its 9" in site.usher("grant status")["notices"][0]

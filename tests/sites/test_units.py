@@ -19,10 +19,10 @@ def acquire(site: Installation, key: str, machine: str, **use: int) -> Any:
     return answer.get("code") or answer["units"]
 
 
-def change(cluster: Installation, method: str, path: str, body: Any) -> None:
+def change(cluster: Installation, method: str, path: str, body: Any) -> Any:
     headers = "-H 'Content-Type: application/json' -H \"Authorization: Bearer $USHER_TOKEN\""
     call = f"-X {method} -d '{json.dumps(body)}' {cluster.url()}/api/v1{path}"
-    cluster.run(f'curl -fsS --cacert "$USHER_CACERT" {headers} {call}')
+    return json.loads(cluster.run(f'curl -fsS --cacert "$USHER_CACERT" {headers} {call}') or "null")
 
 
 def test_site_pools_share_the_granted_units_and_shrink_when_the_grant_does(world: World) -> None:

@@ -57,7 +57,10 @@ class Installation:
         post = f"-H 'Content-Type: application/json' -d @body {self.url()}/api/v1/grant/inspect"
         return json.loads(self.run(f'curl -sS --cacert "$USHER_CACERT" -H "Authorization: Bearer $USHER_TOKEN" {post}'))
 
-    def found(self, init: str) -> None:
+    def found(self, init: str = "usher init --root vendor-root.json", backups: bool = False) -> None:
+        if backups:
+            key = self.usher(f"backup key --out {self.home.name}.key")["recovery_key"]
+            self.environment |= {"USHER_BACKUP__RECOVERY_KEY": key, "USHER_BACKUP__DESTINATION": f"{self.home}/backups"}
         made = json.loads(self.run(f"USHER_OUTPUT=json {init}"))
         self.environment |= {
             "USHER_URL": self.url(),
@@ -135,15 +138,17 @@ class World:
         for network in {installation.network for installation in self._all}:
             network.close()
 
-    def site(self, name: str = "site", usher: Path | None = None) -> Installation:
+    def site(self, name: str = "site", usher: Path | None = None, backups: bool = False) -> Installation:
         site = self.cluster(name, usher=usher)
-        site.found("usher init --root vendor-root.json")
+        site.found(backups=backups)
         return site
 
-    def vendor(self, certified: bool = True, usher: Path | None = None) -> tuple[Installation, str]:
+    def vendor(
+        self, certified: bool = True, usher: Path | None = None, backups: bool = False
+    ) -> tuple[Installation, str]:
         """The vendor's cluster, and a license of 4 seats with an overage of 1."""
         vendor = self.cluster("vendor", 1, usher=usher)
-        vendor.found("usher init --root vendor-root.json")
+        vendor.found(backups=backups)
         if certified:
             own = vendor.usher("key show")
             subject = f"--cluster {own['cluster']} --public-key {own['public_key']}"

@@ -111,6 +111,10 @@ impl Members {
         self.members.remove(name)
     }
 
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.members.contains_key(name)
+    }
+
     /// Takes a required member and converts it with `read`.
     pub(crate) fn require<T>(
         &mut self,

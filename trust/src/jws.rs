@@ -59,9 +59,8 @@ impl Typ {
         match self {
             Self::Issuer | Self::Endless | Self::Session2 | Self::Permit => ARTEFACT_BYTES_MAX,
             Self::Session | Self::User | Self::TreeHead | Self::AuditPage => SESSION_TOKEN_BYTES_MAX,
-            Self::Request => 32 * 1024,
             Self::Grant => GRANT_BYTES_MAX,
-            Self::Usage => 1_000_000,
+            Self::Request | Self::Usage => 1_000_000,
         }
     }
 }

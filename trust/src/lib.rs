@@ -63,9 +63,10 @@ pub use roots::{RootSet, RootSetError};
 pub use session::{EntitlementValue, LicenseDates, OfflineMode, SessionClaims, SessionFault};
 pub use session_use::SessionUse;
 pub use site::{
-    ActivationDay, AuditHash, Continuation, GRANT_LICENSES_MAX, GrantClaims, GrantedActivation, GrantedAddition,
-    GrantedFeature, GrantedLicense, GrantedUnit, GrantedUnits, Holder, LicenseUsage, MeterPeriod, RequestClaims,
-    SiteFileError, SiteState, UnitDay, UsageClaims, UsedDays, UsedHour, VerifiedGrant, issue_grant,
+    ActivationDay, AuditHash, ClosedPeriod, Continuation, CountedPeriod, GRANT_LICENSES_MAX, GrantClaims,
+    GrantedActivation, GrantedAddition, GrantedCount, GrantedCounts, GrantedFeature, GrantedLicense, GrantedTopUp,
+    GrantedUnit, GrantedUnits, Holder, LaterPart, LicenseUsage, MeterLimit, MeterPeriod, PeriodStart, ReportedCount,
+    RequestClaims, SiteFileError, SiteState, UnitDay, UsageClaims, UsedDays, UsedHour, VerifiedGrant, issue_grant,
     read_grant_unverified, root_of_grant, sign_request, sign_usage, site_file_kind, verify_grant, verify_request,
     verify_usage,
 };

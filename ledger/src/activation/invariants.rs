@@ -120,6 +120,7 @@ fn may_end(step: Step<'_>, row: &Activation) -> bool {
             | Command::StateLicense(_)
             | Command::UndoChange { .. }
             | Command::PutGrant(_)
+            | Command::PutGrantPart(_)
             | Command::InstallGrant(_)
             | Command::InstallGrantWith(_)
             | Command::InstallGrantWithUnits(_),

@@ -133,7 +133,7 @@ features! {
     V6 Sales: "a license follows from what was sold and what staff gave: given days last, each suspension has its source, the periods of meters follow payments, changes can be undone, a reduction can wait, and a free plan can follow";
     V6 LaggingUpdates: "updates that began with a first use keep their length when a lagging cluster clock catches up";
     V6 Past: "a closed period keeps its customer, use that is reported again after a restore is not billed, the keys of a batch depend on its customer, and a site reports each hour's seats";
-    V6 WholeSites: "a site has limited meters, licenses that start later and users who are removed from all pools; a smaller grant assigns no overage, and ends sessions in the pools that are above their share";
+    V6 WholeSites: "a site has limited meters and licenses that start later; a smaller grant assigns no overage, and ends sessions in the pools that are above their share";
 }
 
 #[cfg(test)]

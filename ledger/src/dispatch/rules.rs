@@ -32,6 +32,7 @@ impl Ledger {
             Command::InstallGrantWith(with) => self.install_grant(&with.as_ref().into()),
             Command::InstallGrantWithUnits(with) => self.install_grant(&with.as_ref().into()),
             Command::PutGrant(put) => self.install_grant(put),
+            Command::PutGrantPart(put) => self.install_part(&put.grant, put.part, &put.meters),
 
             Command::Tick => Ok(self.tick()),
             Command::Heartbeat { sessions } => Ok(self.heartbeat(actor, sessions)),
@@ -157,6 +158,7 @@ impl Ledger {
             Command::Report(report) => self.report(report),
             Command::Spend(spend) => self.spend(spend),
             Command::ChangeMeter(change) => self.change_meter(actor, change),
+            Command::ImportUse(counted) => self.import_use(counted),
             Command::StateLicense(state) => self.state_license(actor, state),
             Command::UndoChange { license, if_version } => self.undo_change(actor, *license, *if_version),
         }

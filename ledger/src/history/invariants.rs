@@ -132,6 +132,7 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
             | Command::EndActivation(_)
             | Command::LeaveQueue { .. }
             | Command::RestartTurns
+            | Command::ImportUse(_)
             | Command::Erase(_),
             _,
         ) => 0,

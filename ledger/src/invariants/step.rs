@@ -184,7 +184,11 @@ impl Command {
     pub(crate) const fn installs_grant(&self) -> bool {
         matches!(
             self,
-            Self::InstallGrant(_) | Self::InstallGrantWith(_) | Self::InstallGrantWithUnits(_) | Self::PutGrant(_)
+            Self::InstallGrant(_)
+                | Self::InstallGrantWith(_)
+                | Self::InstallGrantWithUnits(_)
+                | Self::PutGrant(_)
+                | Self::PutGrantPart(_)
         )
     }
 }

@@ -313,11 +313,15 @@ impl Ledger {
 
     /// Checks the references of meter accounts, top-ups and holds.
     fn check_meters(&self) -> Result<(), LoadError> {
+        let check_owner = |row, license| match self.granted.meters.get(license) {
+            Some(_) => Ok(()),
+            None => self.check_license(row, license),
+        };
         for row in self.meters.accounts.iter() {
-            self.check_license(RowKey::MeterAccount(row.license, row.id), row.license)?;
+            check_owner(RowKey::MeterAccount(row.license, row.id), row.license)?;
         }
         for row in self.meters.top_ups.iter() {
-            self.check_license(RowKey::TopUp(row.license, row.id), row.license)?;
+            check_owner(RowKey::TopUp(row.license, row.id), row.license)?;
         }
         let mut holds = self.meters.holds.iter();
         holds.try_for_each(|row| self.check_license(RowKey::Hold(row.id), row.license))

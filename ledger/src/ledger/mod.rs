@@ -46,6 +46,7 @@ use crate::seat::state::sessions::Sessions;
 use crate::seat::state::texts::Texts;
 use crate::sharing::state::tables::Sharing;
 use crate::site::Site;
+use crate::site::state::SiteTables;
 use crate::time::{At, SESSION_TIME_STEP_MAX, SessionTime};
 
 /// The replicated state: every row, the indexes, and the recent changes.
@@ -74,6 +75,7 @@ pub struct Ledger {
     pub(crate) clock_lag: Rows<ClockLag>,
     pub(crate) documents: Rows<Document>,
     pub(crate) site: Rows<Site>,
+    pub(crate) granted: Box<SiteTables>,
     pub(crate) texts: Texts,
     /// Audit leaves since the last [`Ledger::take_changes`].
     pub(crate) audit: Vec<AuditRecord>,

@@ -12,7 +12,8 @@ use crate::outcome::Outcome;
 
 /// What the holds of a meter hold of some sources.
 fn held(ledger: &Ledger, license: LicenseId, meter: &str, counts: impl Fn(Source) -> bool) -> u64 {
-    let holds = ledger.holds_of(license, None).filter(|hold| &*hold.meter == meter);
+    let is_own = |hold: &&Hold| &*hold.meter == meter && ledger.counted_under(hold.license) == license;
+    let holds = ledger.meters.holds.iter().filter(is_own);
     let portions = holds.flat_map(|hold| &hold.portions);
     portions.filter(|it| counts(it.source)).map(|it| it.amount).sum()
 }
@@ -36,11 +37,31 @@ pub(crate) fn holds_are_paid(ledger: &Ledger) -> Verdict {
 }
 
 pub(crate) fn check_meters(step: Step<'_>) -> Verdict {
+    overage_stays(step)?;
+    if step.proposal.command.installs_grant() || matches!(step.proposal.command, Command::ImportUse(_)) {
+        return reported_stays(step);
+    }
     never_overspent(step)?;
     counted_once(step)?;
-    overage_stays(step)?;
     repair_is_no_overage(step)?;
     top_ups_last(step)
+}
+
+/// ReportedStays: a file from the other side of a grant opens no earlier period, and lowers neither the use of the open
+/// one nor that of a top-up.
+fn reported_stays(step: Step<'_>) -> Verdict {
+    for old in step.before.meters.accounts.values() {
+        let new = step.after.meters.accounts.get((old.license, old.id));
+        let holds = new.is_some_and(|new| (old.from, old.count().used) <= (new.from, new.count().used));
+        require("ReportedStays", holds, || format!("{old:?} became {new:?}"))?;
+    }
+    for old in &step.before.meters.top_ups {
+        let new = step.after.top_up(old.license, old.id);
+        require("ReportedStays", new.is_some_and(|new| old.used <= new.used), || {
+            format!("{old:?} became {new:?}")
+        })?;
+    }
+    Ok(())
 }
 
 /// NeverOverspent: no command raises a ceiling or spends beyond what is left, or without a usable license and a seat.
@@ -59,7 +80,12 @@ fn never_overspent(step: Step<'_>) -> Verdict {
         let holds = !has_risen || (is_usable(after, hold.license) && has_seat());
         require("NeverOverspent", holds, || format!("{hold:?} rose without a seat"))?;
     }
-    for it in after.meters.accounts.iter() {
+    for it in after
+        .meters
+        .accounts
+        .iter()
+        .filter(|it| !after.only_tallies(it.license))
+    {
         let earlier = before
             .accounts
             .get(&(it.license, it.id))
@@ -81,11 +107,23 @@ fn never_overspent(step: Step<'_>) -> Verdict {
 }
 
 /// CountedOnce: the use of a meter grows by exactly the growth of its clients' totals, plus the charged holds. A period
-/// with use ends with one record of that use.
+/// with use ends with one record of that use. The account that pools share grows by what theirs grow.
 fn counted_once(step: Step<'_>) -> Verdict {
     let count = |it: &MeterAccount| it.used.reported + it.used.charged + it.used.not_counted;
     for it in step.after.meters.accounts.iter() {
         let before = step.before.meters.accounts.get(&(it.license, it.id));
+        if step.after.granted.meters.contains(it.license) {
+            let growth = |license| {
+                let total = |account: Option<&MeterAccount>| account.map_or(0, |account| account.total);
+                total(step.after.meters.accounts.get((license, it.id)))
+                    - total(step.before.meters.accounts.get(&(license, it.id)))
+            };
+            let pools = step.after.licenses(None).map(|pool| pool.id);
+            let pools = pools.filter(|pool| step.after.counted_under(*pool) == it.license);
+            let holds = growth(it.license) == pools.map(growth).sum::<u64>() || it.total == AMOUNT_MAX;
+            require("CountedOnce", holds, || format!("{it:?} differs from its pools"))?;
+            continue;
+        }
         let (mut was, mut is) = (before.map_or(0, count), count(it));
         for (_, balance, event) in events(step).filter(|event| event.0 == it.license && event.1.meter == it.name) {
             match event {
@@ -150,12 +188,11 @@ fn repair_is_no_overage(step: Step<'_>) -> Verdict {
     let Some(hold) = step.before.meters.holds.get(&report.hold).filter(is_repair) else {
         return Ok(());
     };
-    let before = step
-        .before
-        .meters
-        .accounts
-        .get(&(hold.license, MeterId::of(&hold.meter)));
-    let after = step.after.meter_account(hold.license, &hold.meter);
+    let key = (step.after.counted_under(hold.license), MeterId::of(&hold.meter));
+    let (before, after) = (
+        step.before.meters.accounts.get(&key),
+        step.after.meters.accounts.get(key),
+    );
     let holds = after.map_or(0, MeterAccount::overage) <= before.map_or(0, MeterAccount::overage);
     require("RepairIsNoOverage", holds, || format!("{before:?} became {after:?}"))
 }

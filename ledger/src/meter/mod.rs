@@ -7,11 +7,14 @@
 //! number. The ledger books the growth of the total, and pays the ceiling from what is free. So a lost or repeated
 //! report counts nothing twice, and a client can spend up to its ceiling without a network.
 //!
+//! The pools of a [site](crate::site) share the account of their granted license.
+//!
 //! Reading order: `rules/hold.rs`, then `rules/funds.rs` for what pays, and `rules/period.rs`.
 
 mod types {
     pub(super) mod balance;
     pub(super) mod commands;
+    pub(super) mod count;
     pub(super) mod period;
     pub(super) mod rows;
     pub(super) mod terms;
@@ -37,6 +40,7 @@ pub(crate) mod invariants;
 
 pub use types::balance::{Balance, ClosedWith, MeterEvent};
 pub use types::commands::{ChangeMeter, HoldEnd, MeterChange, OpenHold, Report, Spend, Spender};
+pub use types::count::PeriodCount;
 pub use types::period::{Period, PeriodStarts};
 pub use types::rows::{Hold, MeterAccount, PeriodUse, Portion, Source, TopUp};
 pub use types::terms::{AMOUNT_MAX, Agreement, METER_NAME_FORM, METERS_MAX, Meter, Meters, OwnAllowance};

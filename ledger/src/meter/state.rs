@@ -168,16 +168,9 @@ impl MeterTables {
         keys.filter_map(|(_, id)| self.holds.get(*id))
     }
 
-    /// A hold that has a part of the allowance of an account's open period.
-    pub(crate) fn hold_with_allowance(&self, account: &MeterAccount) -> Option<&Hold> {
-        let key = |bytes| {
-            (
-                account.license,
-                account.id,
-                account.period_no,
-                HoldId::from_bytes(bytes),
-            )
-        };
+    /// A hold of a license that has a part of the allowance of an account's open period.
+    pub(crate) fn hold_with_allowance(&self, license: LicenseId, account: &MeterAccount) -> Option<&Hold> {
+        let key = |bytes| (license, account.id, account.period_no, HoldId::from_bytes(bytes));
         let (.., id) = self.index.with_allowance.range(key([0; 16])..=key(LAST)).next()?;
         self.holds.get(*id)
     }

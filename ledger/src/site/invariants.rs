@@ -66,6 +66,16 @@ pub(crate) fn ends_beyond_grant(step: Step<'_>) -> bool {
     command.installs_grant() || (*command == Command::Tick && additions.any(|it| it.has_ended && it.is_purchase))
 }
 
+/// Whether the sessions that a grant has left take all its seats, and the overage that its pools have.
+pub(crate) fn is_full(ledger: &Ledger, allotment: &Allotment) -> bool {
+    let in_use = allotment.sum(|pool| holders(ledger, pool));
+    let seats = ledger.plan(allotment.plan).map_or(0, |plan| plan.terms.seats);
+    let assigned = allotment
+        .sum(|pool| ledger.pooled_seats(pool))
+        .clamp(seats, allotment.limit);
+    in_use == allotment.limit || (ledger.supports(Feature::WholeSites) && (assigned..allotment.limit).contains(&in_use))
+}
+
 /// The ended additions of an allotment whose sessions may still be running.
 pub(crate) fn ended_additions<'a>(
     ledger: &'a Ledger,

@@ -79,6 +79,7 @@ pub(crate) fn events() -> Vec<MeterEvent> {
             customer: CUSTOMER,
             plan: PLAN,
             period: Period::Month,
+            complete_at_site: Some(true),
         }),
     ]
 }

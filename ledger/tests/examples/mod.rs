@@ -8,7 +8,7 @@ pub(crate) mod machines;
 pub(crate) mod meters;
 pub(crate) mod sales;
 pub(crate) mod sharing;
-mod site;
+pub(crate) mod site;
 
 use std::sync::Arc;
 
@@ -176,6 +176,7 @@ pub(crate) fn commands() -> Vec<(&'static str, Command)> {
         .chain(lists::commands())
         .chain(meters::commands())
         .chain(sales::commands())
+        .chain(site::commands_with_meters())
         .map(|command| (command.name(), command))
         .collect()
 }

@@ -110,6 +110,7 @@ fn the_bytes_of_rows_are_frozen() {
         examples::lists::rows().into(),
         examples::meters::rows().into(),
         examples::sales::rows().into(),
+        examples::site::rows_with_meters().into(),
     ]
     .concat();
     for table in Table::ALL {

@@ -5,6 +5,7 @@ mod model;
 mod past;
 mod scenarios;
 mod simulation;
+mod sites;
 mod version_5;
 
 use ledger::Ledger;

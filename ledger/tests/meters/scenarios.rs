@@ -235,6 +235,7 @@ fn the_last_period_of_a_revoked_license_is_closed_once() {
         customer: world.ledger.license(LICENSE).unwrap().customer,
         plan: plan_id(0),
         period: Month,
+        complete_at_site: None,
     };
     let reached = |percent| MeterEvent::Reached { percent };
     assert_eq!(

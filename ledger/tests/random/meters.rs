@@ -12,6 +12,7 @@ use ledger::write::Write;
 use proptest::prelude::*;
 
 use super::dice::{Dice, Maker, Rolls};
+use super::site_meters::SITE_METERS;
 use super::{Event, PLANS, Run, activations, cluster, commands, floating_run, plan_id, sales};
 
 fn name(dice: &mut Dice<'_>) -> Arc<str> {
@@ -134,7 +135,11 @@ pub(crate) fn run(events: Range<usize>) -> impl Strategy<Value = Run> {
     let halves = halves.start..halves.end.max(halves.start + 1);
     let runs = prop_oneof![floating_run(halves.clone()), activations::run(halves)];
     let own = prop::collection::vec(
-        commands(&[METERS, &[sales::STATE, sales::STATE, sales::UNDO, sales::FREE_PLAN]]),
+        commands(&[
+            METERS,
+            SITE_METERS,
+            &[sales::STATE, sales::STATE, sales::UNDO, sales::FREE_PLAN],
+        ]),
         61,
     );
     (runs, any::<[Rolls; 2]>(), own).prop_map(|(mut run, rolls, own)| {

@@ -15,6 +15,7 @@ pub(crate) mod lists;
 pub(crate) mod meters;
 mod sales;
 pub(crate) mod sharing;
+pub(crate) mod site_meters;
 
 use std::ops::Range;
 use std::sync::Arc;

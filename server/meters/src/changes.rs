@@ -43,10 +43,11 @@ fn meter_named(ledger: &Ledger, license: LicenseId, MeterName(meter): MeterName)
     Err(ApiError::field("meter", problem))
 }
 
-/// Refuses a change that has no effect because the license is granted to a site.
+/// Refuses a change that has no effect because the license's site does not count its limited meters.
 fn check_served_here(ledger: &Ledger, license: LicenseId) -> Result<(), ApiError> {
-    if ledger.is_at_site(license) {
-        let problem = "the license is granted to a site, which counts no limited meters; make this one unlimited";
+    if ledger.is_at_site(license) && !ledger.has_meters_at_site(license) {
+        let problem = "the license is granted to a site, and its last grant has no limited meters; `usher grant list` \
+            says why. Renew the grant first";
         return Err(ApiError::field("meter", problem));
     }
     Ok(())
@@ -181,7 +182,9 @@ pub(crate) struct RemovedTopUp {
 impl RemovedTopUp {
     pub(crate) fn change(&self, ledger: &Ledger, license: LicenseId) -> Checked {
         let Id(id) = self.top_up;
-        let top_up = ledger.top_up(license, id).ok_or_else(|| not_found(Kind::TopUp))?;
+        let top_up = ledger
+            .top_up(ledger.counted_under(license), id)
+            .ok_or_else(|| not_found(Kind::TopUp))?;
         let (meter, change) = (top_up.meter.clone(), MeterChange::RemoveTopUp(id));
         Ok(ChangeMeter { license, meter, change })
     }

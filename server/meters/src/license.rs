@@ -34,8 +34,14 @@ pub(crate) struct LicenseMeter {
     own_allowance: bool,
     /// How much a computer may hold for offline use.
     offline: u64,
-    /// The use on each of the last 31 days in UTC, the oldest first.
+    /// The license's own use on each of the last 31 days in UTC, the oldest first. Empty while a site counts the meter.
     days: Vec<MeterDay>,
+    /// While a site counts the meter: the time up to which it has reported. Omitted otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    counted_at: Option<Timestamp>,
+    /// At a site, where the balance is that of all pools together: this pool's part of `used`. Omitted otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    used_by_pool: Option<u64>,
 }
 
 /// The use of a meter on one day.
@@ -49,7 +55,7 @@ pub(crate) struct MeterDay {
 impl LicenseMeter {
     pub(crate) fn of(ledger: &Ledger, license: LicenseId, name: &Arc<str>) -> Option<Self> {
         let (meter, account) = (ledger.meter(license, name)?, ledger.meter_account(license, name));
-        let today = ledger.at().day();
+        let (today, counted_at) = (ledger.at().day(), ledger.counted_at_site(license, name).map(Timestamp));
         let days = ((today + 1).saturating_sub(MeterAccount::DAYS_KEPT)..=today).map(|day| MeterDay {
             at: Timestamp(At::from_ms(day * 86_400_000)),
             used: account.and_then(|it| it.days.get(&day).copied()).unwrap_or(0),
@@ -60,7 +66,9 @@ impl LicenseMeter {
             awaits_renewal: ledger.awaits_renewal(license, name),
             own_allowance: ledger.agreement(license, name, ledger.license(license)?.plan).is_some(),
             offline: meter.offline,
-            days: days.collect(),
+            days: days.filter(|_| counted_at.is_none()).collect(),
+            counted_at,
+            used_by_pool: (ledger.counted_under(license) != license).then(|| ledger.own_use(license, name)),
         })
     }
 }
@@ -135,7 +143,7 @@ pub(crate) struct TopUpQuery {
     cursor: Option<id::TopUpId>,
 }
 
-/// List all top-ups that a license has had, in id order.
+/// List all top-ups that a license has had, in id order. A pool of a site has those of its granted license.
 #[utoipa::path(
     get, path = "/licenses/{id}/top-ups", tag = "meters", params(("id" = String, Path, description = "The license's id."), TopUpQuery),
     responses((status = 200, description = "A page of top-ups.", body = Page<TopUp>)),
@@ -150,7 +158,7 @@ pub(crate) async fn list_top_ups(
     let license = named(&api, &caller, &text).await?;
     let (after, cursor) = (query.cursor.map(|Id(id)| id), |id: TopUpId| id.to_string());
     let page = fill(&api, query.limit, after, cursor, |ledger, after, filling| {
-        let mut rows = ledger.top_ups_of(license, after);
+        let mut rows = ledger.top_ups_of(ledger.counted_under(license), after);
         let _ = rows.try_for_each(|row| filling.look_at(row.id, Some(TopUp::of(ledger, row))));
     });
     page.await.map(Answer)

@@ -83,7 +83,7 @@ impl ClosedPeriod {
     fn of(ledger: &Ledger, license: LicenseId, with: ClosedWith, balance: &Balance, by: Seq) -> Option<Self> {
         let (customer, plan) = (ledger.customer(with.customer)?, ledger.plan(with.plan)?);
         Some(Self {
-            identity: PeriodIdentity::of(ledger, license, with.period, balance, by),
+            identity: PeriodIdentity::of(ledger, license, with, balance, by),
             license: Id(license),
             customer: Id(customer.id),
             customer_name: customer.name.to_string(),
@@ -207,7 +207,7 @@ async fn require_all_records(api: &Api) -> Result<(), ApiError> {
 }
 
 /// List the closed periods of meters, latest first. The list has every period that has ended, except those without
-/// use. With a selective filter, a page can be short and still have a `next_cursor`.
+/// use, and those that a site has not reported yet. With a selective filter, a page can be short and still have a `next_cursor`.
 #[utoipa::path(
     get, path = "/meter-periods", tag = "meters", params(PeriodQuery),
     responses((status = 200, description = "A page of closed periods.", body = ClosedPeriods)),

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use ledger::Ledger;
 use ledger::catalogue::{License, LicenseStatus};
+use ledger::meter::AMOUNT_MAX;
 use ledger::sharing::listed;
 use ledger::time::At;
 use ledger::version::Feature;
@@ -15,8 +16,8 @@ use usher_api::http::time::Timestamp;
 use usher_node::signer::{point, seconds};
 use utoipa::ToSchema;
 
-use crate::fitting::plan_of;
-use crate::units;
+use crate::fitting::{SEAM, plan_of};
+use crate::{meters, units};
 
 /// One consequence of issuing or installing a grant.
 #[derive(Debug, Serialize, ToSchema)]
@@ -40,7 +41,8 @@ pub fn between(old: Option<&str>, new: &str, now: At) -> Vec<GrantChange> {
         return Vec::new();
     };
     let now = grant.issued_at.max(seconds(now));
-    let before = read_grant_unverified(&old).map_or_default(|it| it.licenses);
+    let from_now = |grant: GrantClaims| grant.at(point(now).after(SEAM).ms()).0;
+    let (last, grant) = (read_grant_unverified(&old).ok().map(from_now), from_now(grant));
     let mut changes = Vec::new();
     if let (Ok(old), Ok(new)) = (root_of_grant(&old), root_of_grant(&new))
         && old != new
@@ -51,10 +53,54 @@ pub fn between(old: Option<&str>, new: &str, now: At) -> Vec<GrantChange> {
         );
         changes.push(GrantChange::new(true, text));
     }
-    let mut successors = Vec::new();
-    for old in &before {
-        if let Some(new) = successor(old, &before, &grant, now) {
-            changes.extend(of_license(old, new, now, states_each_hour(&grant)));
+    changes.extend(of_part(last.as_ref().map_or(&[], |it| &it.licenses), &grant, now));
+    changes.extend(of_top_ups(last.as_ref(), &grant, now));
+    let mut before = grant.licenses.clone();
+    for part in grant.later.iter().map(|it| grant.clone().at(it.from_ms)) {
+        let (part, start) = (part.0, At::from_ms(part.1));
+        for GrantChange { text, is_loss } in of_part(&before, &part, seconds(start)) {
+            changes.push(GrantChange::new(is_loss, format!("From {}: {text}", Timestamp(start))));
+        }
+        before = part.licenses;
+    }
+    changes
+}
+
+/// The top-ups that a grant adds to the `last` one.
+fn of_top_ups(last: Option<&GrantClaims>, grant: &GrantClaims, now: UnixSeconds) -> Vec<GrantChange> {
+    let mut changes = Vec::new();
+    for counts in &grant.counts {
+        let before = last.into_iter().flat_map(|it| &it.counts).find(|it| it.id == counts.id);
+        let plan = grant
+            .all_licenses()
+            .find(|it| it.id == counts.id)
+            .map_or_default(plan_of);
+        for (name, meter) in &counts.meters {
+            let had = before
+                .and_then(|it| it.meters.get(name))
+                .map_or(&[][..], |it| &it.top_ups);
+            let new = (meter.top_ups.iter()).filter(|it| had.iter().all(|old| old.reference != it.reference));
+            let lasting = new.filter(|it| it.until_ms.is_none_or(|end| end > point(now).ms()));
+            if let more @ 1.. = lasting
+                .map(|it| it.amount.saturating_sub(it.used))
+                .fold(0, u64::saturating_add)
+            {
+                changes.push(GrantChange::new(
+                    false,
+                    format!("{plan}: the site gets {more} more {name} as top-ups."),
+                ));
+            }
+        }
+    }
+    changes
+}
+
+/// What the licenses of a grant change, compared with those from `before`.
+fn of_part(before: &[GrantedLicense], grant: &GrantClaims, now: UnixSeconds) -> Vec<GrantChange> {
+    let (mut changes, mut successors) = (Vec::new(), Vec::new());
+    for old in before {
+        if let Some(new) = successor(old, before, grant, now) {
+            changes.extend(of_license(old, new, now, states_each_hour(grant)));
             successors.push(&new.id);
         } else {
             let mut text = format!(
@@ -196,13 +242,47 @@ fn of_meters(old: &GrantedLicense, new: &GrantedLicense) -> Vec<(bool, String)> 
         )
     });
     let gained = new.meters.keys().filter(|name| !old.meters.contains_key(*name));
-    let gained = gained.map(|name| format!("the site gains the unlimited meter {name}"));
-    let moved = kept.iter().filter(|_| old.id != new.id).map(|name| {
-        let (old, new) = (&old.id, &new.id);
-        format!("from now on, the total of {name} for {new} includes that of {old}")
-    });
+    let gained = gained.map(|name| format!("the site gains the meter {name}, {}", limit(new, name)));
+    let changed = kept
+        .iter()
+        .filter(|name| limit(old, name) != limit(new, name))
+        .map(|name| {
+            let most = |it: &GrantedLicense| {
+                let meter = meters::claims::terms(it).get(name.as_str()).copied();
+                meter.and_then(|meter| Some(meter.allowance_for(it.seats)?.saturating_add(meter.overage)))
+            };
+            let is_loss = most(new).is_some_and(|new| most(old).is_none_or(|old| new < old));
+            (
+                is_loss,
+                format!("{name} changes from {} to {}", limit(old, name), limit(new, name)),
+            )
+        });
+    let moved = kept
+        .iter()
+        .filter(|name| old.id != new.id && !new.limits.contains_key(**name))
+        .map(|name| {
+            let (old, new) = (&old.id, &new.id);
+            format!("from now on, the total of {name} for {new} includes that of {old}")
+        });
     let others = gained.chain(moved).map(|what| (false, what));
-    lost.map(|what| (true, what)).chain(others).collect()
+    lost.map(|what| (true, what)).chain(changed).chain(others).collect()
+}
+
+/// The limit of a meter, as in `--meter`.
+fn limit(license: &GrantedLicense, meter: &str) -> String {
+    let (Some(limit), Some(period)) = (license.limits.get(meter), license.meters.get(meter)) else {
+        return "unlimited".to_owned();
+    };
+    let overage = match limit.overage {
+        0 => String::new(),
+        AMOUNT_MAX.. => ",overage=unlimited".to_owned(),
+        most => format!(",overage={most}"),
+    };
+    let (each, period) = (
+        if limit.per_seat { "/seat" } else { "" },
+        format!("{period:?}").to_lowercase(),
+    );
+    format!("{}{each}/{period}{overage}", limit.allowance)
 }
 
 /// How the `new` terms can refuse an application that the `old` ones admitted.

@@ -2,18 +2,34 @@
 
 use ledger::Ledger;
 use ledger::time::{At, Span};
+use trust::{GrantClaims, read_grant_unverified};
 use usher_api::http::time::Timestamp;
+use usher_node::signer::point;
+
+use crate::fitting::SEAM;
 
 /// How many days before the end a new warning is given.
 const WARNING_DAYS: [u64; 3] = [3, 14, 30];
 
-/// Returns the end times of the granted licenses. There are none unless this cluster is a site.
+/// A grant that lasts at most this long gets no first warning. A monthly one would have it from its first day.
+const SHORT_LIFE: Span = Span::from_days(45);
+
+/// How long before a grant's end both sides are warned.
+pub(crate) fn first_warning(grant: &GrantClaims) -> Span {
+    let is_short = point(grant.expires_at).since(point(grant.issued_at)) <= SHORT_LIFE;
+    Span::from_days(WARNING_DAYS[if is_short { 1 } else { 2 }])
+}
+
+/// Returns the end times of the granted licenses, except where the grant's next part takes over. There are none unless
+/// this cluster is a site.
 fn ends(ledger: &Ledger) -> impl Iterator<Item = At> {
     let allotments = ledger.site().into_iter().flat_map(|site| &site.allotments);
     allotments.flat_map(|allotment| {
         let additions = ledger.plan_settings(allotment.plan).additions.iter();
         let purchases = additions.filter(|it| it.is_purchase && !it.has_ended);
-        purchases.map(|it| it.until).chain([allotment.ends_at])
+        let is_continued =
+            |end: &At| (ledger.grant_part().next).is_some_and(|next| (*end..=end.after(SEAM)).contains(&next));
+        (purchases.map(|it| it.until).chain([allotment.ends_at])).filter(move |end| !is_continued(end))
     })
 }
 
@@ -40,7 +56,9 @@ pub fn warning(ledger: &Ledger, now: At) -> Option<String> {
     let coming = next_end(ledger, now).filter(|end| *end > now).and_then(|end| {
         let is_due = |days: &u64| end.since(now) <= Span::from_secs(days * 86_400);
         let days = WARNING_DAYS.into_iter().find(is_due)?;
-        Some(sentence(end, &format!("expires within {days} days")))
+        let grant = read_grant_unverified(&ledger.site()?.file).ok();
+        let is_early = end == last && grant.is_some_and(|grant| end.since(now) > first_warning(&grant));
+        (!is_early).then(|| sentence(end, &format!("expires within {days} days")))
     });
     let text: String = passed.into_iter().chain(coming).collect();
     (!text.is_empty()).then(|| text + "Send the vendor a new request, from the console or with `usher grant renew`.")

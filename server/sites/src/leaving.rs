@@ -7,12 +7,13 @@ use ledger::Ledger;
 use ledger::id::LicenseId;
 use ledger::time::At;
 use serde::{Deserialize, Serialize};
-use trust::GrantClaims;
+use trust::{GrantClaims, RequestClaims};
 use usher_node::documents::{self, Stored, Transaction};
 use usher_node::outbox::Worker;
 use usher_node::signer::point;
 use usher_reports::sites::at_site::at_site;
 
+use crate::meters::vendor::take_back;
 use crate::record::{SiteRecord, site_id};
 use crate::terms::active;
 
@@ -31,8 +32,9 @@ pub(crate) struct Earlier {
 
 impl SiteRecord {
     /// Notes the licenses of the `last` grant, which a new one is about to follow. Forgets the grants that have ended,
-    /// or that are older than the one that the site has `installed`.
-    pub(crate) fn note_earlier(&mut self, ledger: &Ledger, last: &GrantClaims, installed: u32) {
+    /// or that are older than the one that the site has installed.
+    pub(crate) fn note_earlier(&mut self, ledger: &Ledger, last: &GrantClaims, request: &RequestClaims) {
+        let installed = request.serial;
         self.earlier.retain(|it| it.serial >= installed);
         for &license in &self.licenses {
             let Some(end) = end_in(ledger, last, license) else {
@@ -47,7 +49,9 @@ impl SiteRecord {
                 until,
             });
         }
-        self.earlier.retain(|it| it.until > ledger.at());
+        // The count of a meter is final only if the request was made after the grant's end.
+        let lacks_count = |it: &Earlier| ledger.has_meters_at_site(it.license) && it.until > point(request.state.at);
+        self.earlier.retain(|it| it.until > ledger.at() || lacks_count(it));
     }
 
     /// Notes which of the licenses from `before` the new grant has dropped.
@@ -73,10 +77,10 @@ impl SiteRecord {
 /// plan, so in doubt the license counts as contained.
 pub(crate) fn end_in(ledger: &Ledger, grant: &GrantClaims, id: LicenseId) -> Option<At> {
     let (text, plan) = (id.to_string(), ledger.plan(ledger.license(id)?.plan)?);
-    let (product, all) = (ledger.product(plan.product)?, || grant.licenses.iter());
-    let by_plan = || all().find(|it| it.product.as_str() == &*product.code && it.plan.as_str() == &*plan.code);
-    let granted = all().find(|it| it.id.as_str() == text).or_else(by_plan);
-    let end = granted.map(|it| it.expires_at);
+    let (product, all) = (ledger.product(plan.product)?, || grant.all_licenses());
+    let of_plan = all().filter(|it| it.product.as_str() == &*product.code && it.plan.as_str() == &*plan.code);
+    let end = all().filter(|it| it.id.as_str() == text).map(|it| it.expires_at).max();
+    let end = end.or_else(|| of_plan.map(|it| it.expires_at).max());
     end.or_else(|| active(ledger, id).map(|_| grant.expires_at)).map(point)
 }
 
@@ -122,15 +126,15 @@ pub(crate) fn free(
     let freed: Vec<_> = meant.map(|it| it.license).collect();
     let mut transaction = Transaction::default();
     transaction.audit("free_site_license", Some(&freed.first()?.to_string()));
-    for marker in freed.iter().filter_map(|id| at_site(ledger, *id)) {
-        transaction.delete(&marker);
+    for license in &freed {
+        take_back(ledger, *license, &mut transaction);
     }
     site.value.earlier.retain(|it| !freed.contains(&it.license));
     transaction.update(&site);
     Some(transaction)
 }
 
-/// Frees the licenses whose earlier grants have ended. Runs as long as the server.
+/// Frees the licenses whose earlier grants have ended. One with meters waits for its last count, or for a person. Runs as long as the server.
 pub async fn run(worker: Worker) {
     let cluster = &worker.cluster;
     loop {
@@ -138,7 +142,9 @@ pub async fn run(worker: Worker) {
             continue;
         }
         for site in documents::each::<SiteRecord>(cluster, None) {
-            if let Some(transaction) = cluster.ledger(|ledger| free(ledger, site, |it| it.until <= ledger.at()))
+            let has_left =
+                |ledger: &Ledger, it: &Earlier| it.until <= ledger.at() && !ledger.has_meters_at_site(it.license);
+            if let Some(transaction) = cluster.ledger(|ledger| free(ledger, site, |it| has_left(ledger, it)))
                 && let Err(error) = transaction.commit(cluster, &*worker.platform.entropy).await
             {
                 tracing::warn!(%error, "could not free a license whose grant has ended");

@@ -1,9 +1,11 @@
-//! Sites: customers' clusters that run under a vendor's grant. `docs/sell/sites.md` describes the procedure.
+//! Sites: customers' clusters that run under a vendor's grant. `docs/sell/sites.md` and `docs/operate/site.md`
+//! describe the procedure.
 //!
 //! The files are defined in `trust`, and `ledger` enforces the limits. At the site, `request` proves how the audit log
 //! has continued, and `expiry` warns of the end. At the vendor, `lineage` checks that proof, `fitting` decides what
 //! the site can take, `issue` signs the grant, and `record` remembers it; [`offline`] does the same without a cluster.
 //! [`changes`] says who gains and loses by a grant, and [`leaving`] keeps a dropped license at its site for a while.
+//! [`parts`] installs the licenses that start later, and [`meters`] carries the counts both ways.
 //!
 //! The vendor's records are documents, so compare-and-set lets only one of two copies of a site renew.
 
@@ -15,9 +17,10 @@ mod fitting;
 mod issue;
 pub mod leaving;
 mod lineage;
-mod meters;
+pub mod meters;
 pub mod notices;
 pub mod offline;
+pub mod parts;
 mod purchases;
 mod record;
 mod request;

@@ -3,7 +3,7 @@
 use anyhow::{Context, Result, ensure};
 use ledger::consistency::is_consistent;
 use ledger::merkle::TreeHash;
-use ledger::version::ClusterVersion;
+use ledger::version::{ClusterVersion, Feature};
 use serde::{Deserialize, Serialize};
 use trust::{GrantClaims, KeyId, PublicKey, RequestClaims, Seconds, SiteState, UnixSeconds};
 use utoipa::ToSchema;
@@ -27,12 +27,17 @@ pub(crate) fn supported(stated: Option<u32>) -> Option<ClusterVersion> {
     stated.map(Into::into).filter(|version| *version >= OLDEST_VERSION)
 }
 
+/// Whether a grant of this cluster version can have limited meters, and licenses that start later.
+pub(crate) fn is_whole(version: Option<u32>) -> bool {
+    version >= Some(Feature::WholeSites.since().get())
+}
+
 /// Why a request needs the vendor's decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema, thiserror::Error)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Divergence {
-    /// The site has a new epoch.
-    #[error("The site was restored from a backup or recovered since its last grant, and the original may still run.")]
+    /// The site has a new epoch, and it is not known to be newer than the request of the last grant.
+    #[error("The site was restored from a backup or recovered, and the original may still run.")]
     Restored,
     /// The site's audit log is not a continuation of the log at the last grant.
     #[error("The site was copied or reverted: its audit log does not continue the one that got the last grant.")]
@@ -101,6 +106,9 @@ impl Request {
         if self.claims.has_grant_outside(roots) {
             return Ok(Some(Divergence::Unknown));
         }
+        if self.is_restored_since(last) {
+            return Ok(None);
+        }
         if state.epoch > last.seen.epoch {
             return Ok(Some(Divergence::Restored));
         }
@@ -112,6 +120,13 @@ impl Request {
             "it is older than the request of the last grant; ask the site for a new one"
         );
         Ok(Some(Divergence::Copied))
+    }
+
+    /// Whether the site was restored after the request of its last grant. It then takes the original's place. A request
+    /// that the original has made after the restore would show that both run.
+    pub(crate) fn is_restored_since(&self, last: &GrantClaims) -> bool {
+        let (seen, epoch) = (last.seen, self.claims.state.epoch);
+        (self.claims.restored_at()).is_some_and(|at| (at, epoch) > (seen.at, seen.epoch) && at <= self.claims.state.at)
     }
 
     fn continues(&self, seen: SiteState) -> bool {
@@ -159,6 +174,7 @@ mod tests {
                     proof: vec![AuditHash(*second.as_bytes())],
                 },
             ],
+            counts: Vec::new(),
         };
         Request::verify(
             &sign_request(&SigningKey::from_seed([key; 32].into()), &claims)?,
@@ -192,6 +208,8 @@ mod tests {
             },
             licenses: Vec::new(),
             version: None,
+            later: Vec::new(),
+            counts: Vec::new(),
         };
         let roots = [SigningKey::from_seed([9; 32].into()).public().kid()];
         let judge = |key, first: &[u8]| request(key, first, 100).unwrap().divergence(Some(&last), &roots).ok();

@@ -1,30 +1,39 @@
 //! Compares the vendor's licenses with the last grants of their sites, so that the vendor learns of a problem when it
 //! changes a license, and not at the next renewal.
 
+use std::sync::Arc;
+
 use ledger::Ledger;
-use ledger::id::LicenseId;
-use ledger::time::At;
+use ledger::catalogue::License;
+use ledger::id::{LicenseId, TopUpId};
+use ledger::site::{CarriedMeter, CarriedTopUp};
+use ledger::time::{At, Span};
 use trust::{GrantClaims, GrantedLicense};
 use usher_api::Api;
 use usher_api::http::time::Timestamp;
 use usher_api::site_notices::Granted;
 use usher_node::documents::{self, Stored};
 use usher_node::signer::{point, seconds};
-use usher_reports::sites::at_site::at_site;
+use usher_reports::sites::at_site;
 
-use crate::fitting::{Fitted, Fitting, plan_of};
+use crate::fitting::{Fitted, Fitting, SEAM, bytes, plan_of};
+use crate::leaving::Earlier;
 use crate::lineage::{OLDEST_VERSION, UPGRADE, root_warning, supported};
 use crate::record::{SiteRecord, site_id};
-use crate::{meters, terms};
+use crate::terms::Sold;
+use crate::{expiry, meters, parts, spare_seats, terms};
 
 /// The maximum number of notices in a response. More would crowd out the change that they are about.
 const NOTICES_MAX: usize = 20;
+
+/// How long the vendor is warned of a grant that has ended. After that, the site is probably no longer used.
+const ENDED_WARNED_FOR: Span = Span::from_days(30);
 
 /// A sentence about some licenses of a site.
 pub(crate) struct Notice {
     about: Vec<LicenseId>,
     pub(crate) text: String,
-    /// Whether even a renewal cannot give the site what was sold. `alerts` lists a site that is too old separately.
+    /// Whether the vendor must act, or the site will not have what was sold. `alerts` lists a site that is too old separately.
     is_alert: bool,
 }
 
@@ -38,7 +47,8 @@ pub fn about(api: &Api, granted: Granted) -> Vec<String> {
     };
     let records: Vec<Stored<SiteRecord>> = match granted {
         Granted::License(license) => {
-            let own = |ledger: &Ledger| documents::get(ledger, site_id(&at_site(ledger, license)?.value.site)?);
+            let own =
+                |ledger: &Ledger| documents::get(ledger, site_id(&at_site::at_site(ledger, license)?.value.site)?);
             Vec::from_iter(api.cluster().ledger(own))
         }
         Granted::Plan(_) => documents::each(api.cluster(), None).collect(),
@@ -54,7 +64,7 @@ pub fn about(api: &Api, granted: Granted) -> Vec<String> {
 pub async fn alerts(api: &Api) -> Vec<String> {
     let (mut texts, mut of_licenses) = (Vec::new(), Vec::new());
     for Stored { value: record, .. } in documents::each::<SiteRecord>(api.cluster(), None) {
-        if let Ok(last) = trust::read_grant_unverified(&record.grant) {
+        if let Some(last) = record.grant_at(api.cluster().ledger(Ledger::at)) {
             texts.extend(api.cluster().ledger(|ledger| too_old(ledger, &record, &last)));
             let alerts = of_site(api, &record, &last)
                 .into_iter()
@@ -82,33 +92,121 @@ fn too_old(ledger: &Ledger, record: &SiteRecord, last: &GrantClaims) -> Option<S
 }
 
 fn of_record(api: &Api, record: &SiteRecord) -> Vec<Notice> {
-    trust::read_grant_unverified(&record.grant).map_or_else(|_| Vec::new(), |last| of_site(api, record, &last))
+    let last = record.grant_at(api.cluster().ledger(Ledger::at));
+    last.map_or_default(|last| of_site(api, record, &last))
 }
 
-/// Returns the notices for one site. The current licenses are fitted into the period of the last grant, or into that of
-/// a new grant if the last one has ended.
-pub(crate) fn of_site(api: &Api, record: &SiteRecord, last: &GrantClaims) -> Vec<Notice> {
+/// At a site: the notices for its status.
+pub fn at_site(ledger: &Ledger) -> Vec<String> {
+    let overdue = Vec::from_iter(parts::overdue(ledger));
+    [
+        spare_seats::urgent_notices(ledger),
+        overdue,
+        meters::running_low(ledger),
+    ]
+    .concat()
+}
+
+/// The warning for a grant that ends before its licenses do. The site is warned too, but only the vendor can answer.
+fn ending(ledger: &Ledger, record: &SiteRecord, last: &GrantClaims) -> Option<String> {
+    let (now, end) = (ledger.at(), point(last.expires_at));
+    let outlasts = |it: &License| ledger.usable_until(it).is_none_or(|until| until > end.after(SEAM));
+    let mut licenses = record.licenses.iter().filter_map(|id| terms::grantable(ledger, *id));
+    let is_due = end.since(now) <= expiry::first_warning(last) && now.since(end) <= ENDED_WARNED_FOR;
+    (is_due && licenses.any(outlasts)).then(|| {
+        let verb = if end <= now { "has ended" } else { "ends" };
+        format!(
+            "The grant of {} {verb} at {}, before its licenses. Ask the site for a request, and issue a renewal.",
+            site_name(last),
+            Timestamp(end)
+        )
+    })
+}
+
+/// What the sums of licenses in a grant give beyond what was sold.
+pub(crate) fn gifts(api: &Api, record: &SiteRecord, grant: &GrantClaims) -> Vec<String> {
+    let fitted = fitted(api, record, grant).1;
+    fitted.into_iter().flat_map(|it| it.gifts).collect()
+}
+
+/// Fits the current licenses into the period of the last grant, or into that of a new grant if the last one has ended.
+fn fitted<'a>(api: &Api, record: &SiteRecord, last: &'a GrantClaims) -> (Fitting<'a>, Vec<Fitted>) {
     let now = api.cluster().ledger(Ledger::at);
-    let has_ended = last.expires_at <= seconds(now);
-    let until = if has_ended { now } else { point(last.issued_at) }.after(record.life);
-    let certified = api
-        .signer()
-        .certificate_for_sites()
-        .map(|(_, it)| point(it.limits.expires_at));
+    let until = wanted_end(record, last, now);
     let fitting = Fitting {
         last: Some(last),
         version: supported(last.version).unwrap_or(OLDEST_VERSION),
-        until: certified
+        until: certified_until(api)
             .filter(|end| *end > now)
             .map_or(until, |end| end.min(until))
             .max(point(last.expires_at)),
         now,
+        reserved_bytes: bytes(&last.counts),
     };
-    let read = |id: &LicenseId| {
-        api.cluster()
-            .ledger(|ledger| terms::of_license(ledger, terms::active(ledger, *id)?))
+    let read = |id: &LicenseId| (api.cluster()).ledger(|ledger| Sold::of(ledger, terms::grantable(ledger, *id)?));
+    let fitted = fitting.fit(&Vec::from_iter(record.licenses.iter().filter_map(read)));
+    (fitting, fitted)
+}
+
+fn wanted_end(record: &SiteRecord, last: &GrantClaims, now: At) -> At {
+    let has_ended = last.expires_at <= seconds(now);
+    if has_ended { now } else { point(last.issued_at) }.after(record.life)
+}
+
+fn certified_until(api: &Api) -> Option<At> {
+    (api.signer().certificate_for_sites()).map(|(_, it)| point(it.limits.expires_at))
+}
+
+/// Says that the site lacks top-ups of a license, or spends some that were removed.
+fn changed_top_ups(ledger: &Ledger, license: LicenseId, last: &GrantClaims) -> Option<String> {
+    let granted = (last.counts.iter().filter_map(meters::claims::carried)).find(|it| it.license == license)?;
+    let (now, at) = (ledger.carried_meters(license)?, ledger.at());
+    let differs = |(name, meter): &(&Arc<str>, &CarriedMeter)| {
+        let had = granted.meters.get(*name).map_or(&[][..], |it| &it.top_ups);
+        let is_new = |it: &CarriedTopUp| had.iter().all(|old| old.reference != it.reference);
+        let is_removed = |old: &CarriedTopUp| {
+            let row = ledger.top_up(license, TopUpId::of(name, &old.reference));
+            row.is_some_and(|it| it.is_removed && it.used < it.amount && it.until.is_none_or(|end| end > at))
+        };
+        meter.top_ups.iter().any(is_new) || had.iter().any(is_removed)
     };
-    let fitted = fitting.fit(record.licenses.iter().filter_map(read).collect());
+    let (name, _) = now.meters.iter().find(differs)?;
+    Some(format!(
+        "The top-ups of {name} for {license} differ from the last grant: {} gets the change with its next renewal. Ask \
+         it for a request if that is urgent.",
+        site_name(last)
+    ))
+}
+
+fn leaving(ledger: &Ledger, earlier: &Earlier, last: &GrantClaims) -> Notice {
+    let Earlier { license, serial, until } = *earlier;
+    let (site, has_meters) = (site_name(last), ledger.has_meters_at_site(license));
+    let proof =
+        format!("{license} stays at {site} until a request shows that it has installed a grant after serial {serial}");
+    let text = if has_meters {
+        format!(
+            "{proof}. That request has the last count of its meters. Without it, confirm their balance with `usher grant free-license`."
+        )
+    } else {
+        format!(
+            "{proof}, or until {}. `usher grant free-license` frees the license earlier.",
+            Timestamp(until)
+        )
+    };
+    Notice {
+        about: vec![license],
+        text,
+        is_alert: has_meters && until <= ledger.at(),
+    }
+}
+
+/// Returns the notices for one site.
+pub(crate) fn of_site(api: &Api, record: &SiteRecord, last: &GrantClaims) -> Vec<Notice> {
+    let ((fitting, fitted), certified) = (fitted(api, record, last), certified_until(api));
+    let (has_ended, until) = (
+        last.expires_at <= seconds(fitting.now),
+        wanted_end(record, last, fitting.now),
+    );
     let mut notices: Vec<_> = fitted.iter().flat_map(|it| of_plan(it, last, &fitting)).collect();
     for (it, granted) in fitted
         .iter()
@@ -116,7 +214,7 @@ pub(crate) fn of_site(api: &Api, record: &SiteRecord, last: &GrantClaims) -> Vec
     {
         let texts = api
             .cluster()
-            .ledger(|ledger| meters::left_out(ledger, &it.ids, granted, last));
+            .ledger(|ledger| meters::vendor::left_out(ledger, &it.ids, granted, last));
         notices.extend(texts.into_iter().map(|text| Notice {
             about: it.ids.clone(),
             text,
@@ -129,6 +227,13 @@ pub(crate) fn of_site(api: &Api, record: &SiteRecord, last: &GrantClaims) -> Vec
         text,
         is_alert: false,
     }));
+    notices.extend(
+        (api.cluster().ledger(|ledger| ending(ledger, record, last))).map(|text| Notice {
+            about: Vec::new(),
+            text,
+            is_alert: true,
+        }),
+    );
     let lacking = trust::root_of_grant(&record.grant).ok().filter(|_| record.lacks_root);
     // With self-renewal this is an alert, because no person handles the renewal who would notice and send the site the
     // root file.
@@ -152,18 +257,8 @@ pub(crate) fn of_site(api: &Api, record: &SiteRecord, last: &GrantClaims) -> Vec
         ),
         is_alert: false,
     }));
-    notices.extend(record.leaving().map(|it| Notice {
-        about: vec![it.license],
-        text: format!(
-            "{} stays at {} until a request shows that it has installed a grant after serial {}, or until {}. `usher grant \
-             free-license` frees the license earlier.",
-            it.license,
-            site_name(last),
-            it.serial,
-            Timestamp(it.until)
-        ),
-        is_alert: false,
-    }));
+    api.cluster()
+        .ledger(|ledger| notices.extend(record.leaving().map(|it| leaving(ledger, it, last))));
     for id in &record.licenses {
         let is_left_out = !has_ended && !fitted.iter().any(|it| it.ids.contains(id));
         let texts = api
@@ -195,7 +290,7 @@ fn of_plan(fitted: &Fitted, last: &GrantClaims, fitting: &Fitting<'_>) -> Vec<No
             "{plan} cannot be granted to {site}, so renewals {effect}: {obstacle:#}."
         ))];
     }
-    let mut texts = Vec::new();
+    let mut texts = fitted.gifts.clone();
     let granted = last.licenses.iter().find(|it| plan_of(it) == *plan);
     if !granted
         .zip(fitted.claims.first())
@@ -232,13 +327,15 @@ fn is_same(old: &GrantedLicense, new: &GrantedLicense, fitting: &Fitting<'_>) ->
     old == *new
 }
 
-/// Returns notices about what does not reach a license's site: its inactive status, its assigned seats and its rules.
+/// Returns notices about what does not reach a license's site: its new top-ups, its inactive status, its assigned
+/// seats and its rules.
 fn staying_here(ledger: &Ledger, id: LicenseId, last: &GrantClaims, is_left_out: bool) -> Vec<String> {
     let (site, text) = (site_name(last), id.to_string());
     let granted = last.licenses.iter().find(|it| it.id.as_str() == text);
     let running = granted.filter(|it| is_left_out && it.expires_at > seconds(ledger.at()));
     let has_rules = ledger.rules(id).is_some_and(|row| !row.rules.rules.is_empty());
     let sentences = [
+        changed_top_ups(ledger, id, last),
         running.map(|it| {
             let end = Timestamp(point(it.expires_at));
             format!("{id} is not active here, but {site} can use it until its next renewal, or until {end}.")

@@ -1,9 +1,14 @@
 //! Issues a grant with the root key, without a cluster. The site's last grant takes the place of the vendor's records.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use anyhow::{Context, Result, bail};
 use ledger::catalogue::{Entitlements, PlanSettings};
 use ledger::id::{LicenseId, PlanId, ProductId};
-use ledger::site::{GrantedLicense, GrantedTerms, Named};
+use ledger::meter::{Period, PeriodCount};
+use ledger::sale::PaidTime;
+use ledger::site::{Calendar, CarriedMeter, CarriedMeters, GrantedLicense, GrantedTerms, Named};
 use ledger::time::At;
 use ledger::version::ClusterVersion;
 use serde::Deserialize;
@@ -27,8 +32,9 @@ use usher_node::signer::seconds;
 use utoipa::ToSchema;
 
 use crate::issue::{Contents, DEFAULT_LIFE, Issuer};
-use crate::lineage::Request;
-use crate::terms::NEVER;
+use crate::lineage::{Request, is_whole};
+use crate::meters::claims;
+use crate::terms::{NEVER, Sold};
 
 /// The inputs of `usher grant issue --root-key`, with the contents of its files.
 pub struct Order<'a> {
@@ -94,11 +100,6 @@ impl Line {
             !self.falls_back_to.is_set(),
             "{product}:{plan}: falls_back_to: the licenses of a site end with their grant; leave this out"
         );
-        if let Some((name, _)) = settings.meters.iter().find(|(_, meter)| meter.allowance.is_some()) {
-            bail!(
-                "{product}:{plan}: meters.{name}: a site gets only unlimited meters; give \"allowance\": null, or leave it out"
-            );
-        }
         let terms = self.fields().new_terms(&settings);
         let granted = GrantedTerms {
             id,
@@ -141,7 +142,7 @@ impl Order<'_> {
         {
             bail!("{divergence} Check that --previous is its last grant. To issue the grant anyway, add --allow.");
         }
-        let contents = self.contents(request.claims.cluster.as_str(), now).context("--terms")?;
+        let contents = self.contents(&request, last.as_ref(), now).context("--terms")?;
         // The root certifies its own key, because a site's chain must have two certificates to be recognised.
         let claims = IssuerClaims {
             issuer: root.kid(),
@@ -164,10 +165,11 @@ impl Order<'_> {
         let warning = request
             .lacks_root(root.kid())
             .then(|| crate::lineage::root_warning(root.kid()));
-        Ok((issuer.issue(&request, last.as_ref(), contents, now)?, warning))
+        Ok((issuer.issue(&request, last.as_ref(), &contents, now)?, warning))
     }
 
-    fn contents(&self, site: &str, now: At) -> Result<Contents> {
+    fn contents(&self, request: &Request, last: Option<&GrantClaims>, now: At) -> Result<Contents> {
+        let site = request.claims.cluster.as_str();
         let TermsFile { customer, licenses } = serde_json::from_str(&pasted::document(self.terms))?;
         let granted = |line: &Line| {
             // The only license of a product keeps its id when its plan changes, so that the site's pools follow it.
@@ -178,15 +180,64 @@ impl Order<'_> {
         let licenses = licenses.iter().map(granted).collect::<Result<Vec<_>>>()?;
         for license in &licenses {
             check_reserved(&license.plan_terms().entitlements, &Entitlements::new()).map_err(anyhow::Error::msg)?;
+            anyhow::ensure!(
+                is_whole(Some(request.version.get()))
+                    || license.settings.meters.values().all(|it| it.allowance.is_none()),
+                "a limited meter needs release 0.6.0 at the site, with the upgrade finished; or give \"allowance\": null"
+            );
         }
         Ok(Contents {
             customer,
             new: licenses.iter().map(|license| license.terms.id).collect(),
             version: ClusterVersion::NEWEST,
-            licenses,
+            meters: (licenses.iter())
+                .filter_map(|it| carried(it, request, last, now))
+                .collect(),
+            licenses: (licenses.into_iter())
+                .map(|license| Sold {
+                    starts_at: now,
+                    license,
+                })
+                .collect(),
             until: self.until.unwrap_or(now.after(DEFAULT_LIFE)),
         })
     }
+}
+
+/// The meters of a license that no cluster keeps. Their periods count from the first grant that had them, and the
+/// request has their use.
+fn carried(license: &GrantedLicense, request: &Request, last: Option<&GrantClaims>, now: At) -> Option<CarriedMeters> {
+    let id = license.terms.id;
+    let mut earlier = last.into_iter().flat_map(|it| &it.counts).filter_map(claims::carried);
+    let calendar = earlier.find(|it| it.license == id).map_or_else(
+        || Calendar {
+            starts: Period::ALL.map(|period| (now, period)).into(),
+            paid: PaidTime {
+                paid_until: At::MAX,
+                works_until: At::MAX,
+                renews: false,
+            },
+        },
+        |it| it.calendar,
+    );
+    let counted: Vec<_> = request.claims.counts.iter().filter_map(claims::counted).collect();
+    let meter = |name: &Arc<str>, period: Period| {
+        let known = counted.iter().find(|it| it.license == id && it.meter == *name);
+        let (from, _) = period.around(calendar.starts.first().map_or(now, |it| it.0), now);
+        CarriedMeter {
+            open: known.map_or(PeriodCount::unused(period, from), |it| it.open),
+            top_ups: Vec::new(),
+        }
+    };
+    let meters = license.settings.meters.iter();
+    let meters: BTreeMap<_, _> = meters
+        .map(|(name, it)| (name.clone(), meter(name, it.period)))
+        .collect();
+    (!meters.is_empty()).then_some(CarriedMeters {
+        license: id,
+        calendar,
+        meters,
+    })
 }
 
 /// Verifies a grant under this root or an earlier one. The grant may have expired.

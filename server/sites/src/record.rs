@@ -4,6 +4,7 @@ use ledger::document::Collection;
 use ledger::id::{ClusterId, DocumentId, LicenseId};
 use ledger::time::{At, Span};
 use serde::{Deserialize, Serialize};
+use trust::GrantClaims;
 use usher_node::documents::Document;
 
 use crate::leaving::Earlier;
@@ -43,7 +44,15 @@ pub(crate) struct SiteRecord {
     pub(crate) dropped: Vec<LicenseId>,
 }
 
+/// The longest refused request that is kept in a site's record. Only the periods of meters make one longer.
+const EVIDENCE_BYTES_MAX: usize = 32 << 10;
+
 impl SiteRecord {
+    /// The last grant, from the part that applies at a time.
+    pub(crate) fn grant_at(&self, at: At) -> Option<GrantClaims> {
+        Some(trust::read_grant_unverified(&self.grant).ok()?.at(at.ms()).0)
+    }
+
     /// The refused request that waits for the vendor's decision.
     pub(crate) fn undecided(&self) -> Option<&Refused> {
         self.refusals.first().filter(|_| self.is_undecided)
@@ -62,6 +71,15 @@ pub(crate) struct Refused {
     pub(crate) divergence: Divergence,
     pub(crate) request: String,
     pub(crate) at: At,
+}
+
+impl Refused {
+    /// What is kept of a request's file.
+    pub(crate) fn evidence(file: &str) -> String {
+        Some(crate::file_text(file))
+            .filter(|it| it.len() <= EVIDENCE_BYTES_MAX)
+            .unwrap_or_default()
+    }
 }
 
 impl Document for SiteRecord {

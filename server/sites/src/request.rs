@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 use anyhow::{Context, Result};
 use ledger::Ledger;
 use ledger::audit::AuditLeaf;
+use ledger::cluster::Epoch;
 use ledger::document::Collection;
 use ledger::id::Seq;
 use ledger::merkle::TreeHash;
@@ -19,6 +20,8 @@ use trust::{
 };
 use usher_node::documents::{self, Document, ONLY, Transaction};
 use usher_node::signer::seconds;
+
+use crate::meters::claims::counted_claims;
 
 /// For how many earlier requests a new request includes a proof of continuation, in addition to the request of the
 /// installed grant.
@@ -56,10 +59,10 @@ pub(crate) fn record(ledger: &Ledger, random: &str) -> Transaction {
     transaction
 }
 
-/// The claims of the installed grant.
+/// The claims of the installed grant, from its installed part on.
 pub(crate) fn installed(cluster: &Cluster) -> Option<GrantClaims> {
-    let file = cluster.ledger(|ledger| ledger.site().map(|site| site.file.clone()))?;
-    read_grant_unverified(&file).ok()
+    let (file, part) = cluster.ledger(|ledger| Some((ledger.site()?.file.clone(), ledger.grant_part())))?;
+    Some(read_grant_unverified(&file).ok()?.at(part.from.ms()).0)
 }
 
 /// The claims of the request that was recorded last.
@@ -76,13 +79,17 @@ pub(crate) async fn latest(cluster: &Cluster, id: ClusterId, roots: &RootSet) ->
     let root = history.audit_hash(0..end).await?.context(INCOMPLETE)?;
 
     let mut sizes: BTreeSet<u64> = records.iter().map(|record| record.index + 1).collect();
-    sizes.extend(installed.as_ref().map(|grant| grant.seen.size));
+    // A restore can have lost the request of the installed grant.
+    sizes.extend(
+        installed
+            .as_ref()
+            .map(|grant| grant.seen.size)
+            .filter(|size| *size <= end),
+    );
     let root_of_grant = cluster.ledger(|ledger| trust::root_of_grant(&ledger.site()?.file).ok());
-    let mut continues = vec![Continuation::of_site(
-        cluster.ledger(Ledger::cluster_version).get(),
-        roots,
-        root_of_grant,
-    )];
+    let of_site = Continuation::of_site(cluster.ledger(Ledger::cluster_version).get(), roots, root_of_grant);
+    let restored_at = cluster.ledger(|ledger| ledger.gaps().last().map_or_default(|it| it.began_at));
+    let mut continues = vec![of_site.restored_at(seconds(restored_at))];
     for size in sizes {
         let proof = history.audit_consistency(size, end).await?.context(INCOMPLETE)?;
         continues.push(Continuation {
@@ -100,11 +107,16 @@ pub(crate) async fn latest(cluster: &Cluster, id: ClusterId, roots: &RootSet) ->
             root: claim(root),
         },
         continues,
+        counts: cluster.ledger(|ledger| counted_claims(ledger.site_use())),
     })
 }
 
-/// Whether this cluster's audit log once had this state.
+/// Whether this cluster's audit log once had this state, or may have had it in the time that a restore has lost.
 pub(crate) async fn was_made_here(cluster: &Cluster, state: SiteState) -> Result<bool> {
+    let covers = |gap: &Epoch| (seconds(gap.continues_from)..=seconds(gap.began_at)).contains(&state.at);
+    if cluster.ledger(|ledger| ledger.gaps().any(covers)) {
+        return Ok(true);
+    }
     let history = cluster.latest_history().await?;
     let root = history.audit_hash(0..state.size).await?;
     anyhow::ensure!(root.is_some() || history.audit_missing() == 0, INCOMPLETE);

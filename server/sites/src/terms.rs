@@ -4,23 +4,44 @@ use ledger::Ledger;
 use ledger::activation::ActivationTerms;
 use ledger::catalogue::{Entitlement, HolderPolicy, License, LicenseStatus, OfflineMode, PlanSettings, PlanTerms};
 use ledger::id::{LicenseId, PlanId, ProductId};
-use ledger::meter::{Meter, Period};
 use ledger::site::{GrantedAddition, GrantedLicense, GrantedTerms, Named};
 use ledger::time::{At, Span};
-use trust::{EntitlementValue, GrantedActivation, GrantedLicense as Claims, Holder, MeterPeriod, NameError};
+use trust::{EntitlementValue, GrantedActivation, GrantedLicense as Claims, Holder, NameError};
 use usher_node::signer::{entitlement, offline, point, seconds};
 
-use crate::units;
+use crate::{meters, units};
 
 /// The end of a license that has none, before it is limited to the grant.
 pub(crate) const NEVER: At = At::from_ms(u64::MAX);
 
-/// Returns the license if it is active now, and so can be part of a grant.
+/// Returns the license if it is active now.
 pub(crate) fn active(ledger: &Ledger, id: LicenseId) -> Option<&License> {
     let is_current = |it: &License| (it.starts_at..ledger.usable_until(it).unwrap_or(NEVER)).contains(&ledger.at());
     ledger
         .license(id)
         .filter(|license| license.status == LicenseStatus::Active && is_current(license))
+}
+
+/// Returns the license if it is active now or starts later.
+pub(crate) fn grantable(ledger: &Ledger, id: LicenseId) -> Option<&License> {
+    let is_coming = |it: &&License| it.status == LicenseStatus::Active && it.starts_at > ledger.at();
+    active(ledger, id).or_else(|| ledger.license(id).filter(is_coming))
+}
+
+/// A license of the vendor, with its start.
+#[derive(Clone)]
+pub(crate) struct Sold {
+    pub(crate) starts_at: At,
+    pub(crate) license: GrantedLicense,
+}
+
+impl Sold {
+    pub(crate) fn of(ledger: &Ledger, license: &License) -> Option<Self> {
+        Some(Self {
+            starts_at: license.starts_at,
+            license: of_license(ledger, license)?,
+        })
+    }
 }
 
 /// The extra seats and the additions of a vendor's license, and the seats that it has until a waiting reduction.
@@ -52,16 +73,19 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedLi
     let reduced = ledger.seats_lost(license);
     terms.seats = ledger.seat_limit(license)?.regular - reduced.map_or(0, |(_, seats)| seats);
     terms.entitlements.extend(license.entitlements.clone());
-    let unlimited = ledger
-        .meters_of(license.id)
-        .filter(|(_, meter)| meter.allowance.is_none());
+    // The site multiplies an allowance for each seat by itself, so that it falls when extra seats end.
+    let meters = ledger.meters_of(license.id).map(|(name, whole)| {
+        let of_plan = ledger.plan_settings(plan.id).meters.get(name).copied();
+        let of_plan = of_plan.filter(|_| ledger.agreement(license.id, name, plan.id).is_none());
+        (name.clone(), of_plan.unwrap_or(whole))
+    });
     let settings = PlanSettings {
         units: units::of_license(ledger, license),
         updates_until: ledger.dates(license.id).updates_until,
         updates_days: None,
         falls_back_to: None,
         additions: additions(ledger, license.id, reduced),
-        meters: unlimited.map(|(name, meter)| (name.clone(), meter)).collect(),
+        meters: meters.collect(),
         ..ledger.plan_settings(plan.id).clone()
     };
     let granted = GrantedTerms {
@@ -134,11 +158,8 @@ pub(crate) fn to_claims(license: &GrantedLicense) -> Result<Claims, NameError> {
         refuses_chosen_fingerprints: settings.refuses_chosen_fingerprints,
         additions: settings.additions.iter().map(units::addition_to_claims).collect(),
         computers_per_user: settings.computers_per_user,
-        meters: settings
-            .meters
-            .iter()
-            .map(|(name, meter)| (name.to_string(), period_claim(meter.period)))
-            .collect(),
+        meters: meters::claims::periods_claim(&settings.meters),
+        limits: meters::claims::limits_claim(&settings.meters),
     })
 }
 
@@ -185,30 +206,8 @@ pub(crate) fn settings(license: &Claims) -> PlanSettings {
         refuses_chosen_fingerprints: license.refuses_chosen_fingerprints,
         additions: license.additions.iter().map(units::addition_from_claims).collect(),
         computers_per_user: license.computers_per_user,
-        meters: license
-            .meters
-            .iter()
-            .map(|(name, period)| (name.as_str().into(), unlimited(*period)))
-            .collect(),
+        meters: meters::claims::terms(license),
     }
-}
-
-const fn period_claim(period: Period) -> MeterPeriod {
-    match period {
-        Period::Day => MeterPeriod::Day,
-        Period::Month => MeterPeriod::Month,
-        Period::Year => MeterPeriod::Year,
-        Period::Never => MeterPeriod::Never,
-    }
-}
-
-const fn unlimited(period: MeterPeriod) -> Meter {
-    Meter::unlimited(match period {
-        MeterPeriod::Day => Period::Day,
-        MeterPeriod::Month => Period::Month,
-        MeterPeriod::Year => Period::Year,
-        MeterPeriod::Never => Period::Never,
-    })
 }
 
 pub(crate) fn plan_terms(license: &Claims) -> PlanTerms {

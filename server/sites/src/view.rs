@@ -3,9 +3,13 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, bail};
+use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use trust::{Artefact, GrantClaims, GrantedAddition, GrantedLicense, LicenseUsage, SiteState, UsageClaims, UsedHour};
+use trust::{
+    Artefact, GrantClaims, GrantedAddition, GrantedLicense, LicenseUsage, ReportedCount, SiteState, UsageClaims,
+    UsedHour,
+};
 use usher_api::http::gap::Gap;
 use usher_api::http::time::Timestamp;
 use usher_licenses::catalogue::plan_fields::SeatSettings;
@@ -35,6 +39,17 @@ pub(crate) struct SiteGrant {
     expires_at: Timestamp,
     /// The request that the grant answers.
     request: RequestedAt,
+    licenses: Vec<LicenseInGrant>,
+    /// The licenses that replace these on later dates, in order. Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    later: Vec<LaterLicenses>,
+}
+
+/// All licenses that a site has from a date on.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct LaterLicenses {
+    starts_at: Timestamp,
     licenses: Vec<LicenseInGrant>,
 }
 
@@ -156,6 +171,12 @@ impl SiteGrant {
             expires_at: Timestamp(point(claims.expires_at)),
             request: RequestedAt::of(claims.seen),
             licenses: claims.licenses.iter().map(license).collect(),
+            later: (claims.later.iter())
+                .map(|part| LaterLicenses {
+                    starts_at: Timestamp(At::from_ms(part.from_ms)),
+                    licenses: part.licenses.iter().map(license).collect(),
+                })
+                .collect(),
         }
     }
 }
@@ -257,7 +278,7 @@ pub fn inspect(file: &str) -> Result<Value> {
             let (key, claims) = trust::verify_request(&file)?;
             json!({
                 "kind": "request", "site": claims.cluster, "public_key": key.to_string(), "serial": claims.serial,
-                "request": RequestedAt::of(claims.state), "continues": claims.continues,
+                "request": RequestedAt::of(claims.state), "continues": claims.continues, "periods": periods(&claims.counts),
             })
         }
         Some(Artefact::Usage) => {
@@ -268,13 +289,29 @@ pub fn inspect(file: &str) -> Result<Value> {
                 .flat_map(|license| license.hours.iter().map(|used| hour(license, used)));
             json!({
                 "kind": "usage", "site": claims.cluster, "public_key": key.to_string(), "serial": claims.serial,
-                "usage": UsageSummary::of(&claims), "hours": hours.collect::<Vec<_>>(),
+                "usage": UsageSummary::of(&claims), "hours": hours.collect::<Vec<_>>(), "periods": periods(&claims.counts),
                 "unit_days": claims.licenses.iter().flat_map(unit_days).collect::<Vec<_>>(),
                 "activation_days": claims.licenses.iter().flat_map(activation_days).collect::<Vec<_>>(),
             })
         }
         _ => bail!(UNKNOWN_FILE),
     })
+}
+
+/// The periods of all meters in a request or report.
+fn periods(counts: &[ReportedCount]) -> Vec<Value> {
+    let mut rows = Vec::new();
+    for meter in counts {
+        let closed = meter.closed.iter().map(|it| (&it.count, true));
+        rows.extend(closed.chain([(&meter.open, false)]).map(|(it, is_closed)| {
+            json!({
+                "license": meter.id, "meter": meter.meter, "started_at": Timestamp(At::from_ms(it.from_ms)),
+                "ended_at": is_closed.then(|| Timestamp(At::from_ms(it.until_ms))),
+                "used": it.used, "from_top_ups": it.from_top_ups, "overage": it.overage,
+            })
+        }));
+    }
+    rows
 }
 
 fn hour(license: &LicenseUsage, used: &UsedHour) -> Value {

@@ -343,7 +343,7 @@ fn problems(api: &Api) -> Vec<String> {
         .chain(api.cluster().is_forming().then(|| FORMING.to_owned()))
         .chain(api.signer().certificate_missing())
         .chain(super::endless::warning(api))
-        .chain(api.cluster().ledger(usher_sites::spare_seats::urgent_notices))
+        .chain(api.cluster().ledger(usher_sites::notices::at_site))
         .chain(api.cluster().ledger(usher_notices::mail::health::warning))
         .chain(api.cluster().ledger(usher_notices::webhooks::warnings))
         .chain(api.cluster().ledger(usher_billing::refusal::warning))

@@ -55,7 +55,7 @@ pub(crate) async fn current(api: &Api) -> Vec<Problem> {
     clocks.extend(cluster.ledger(super::overdue_loans::warning));
     add(Subject::Clocks, clocks, None);
     let mut sites = usher_sites::notices::alerts(api).await;
-    sites.extend(cluster.ledger(usher_sites::spare_seats::urgent_notices));
+    sites.extend(cluster.ledger(usher_sites::notices::at_site));
     add(Subject::Sites, sites, Some("A site or a grant needs your attention."));
     let refusal = Vec::from_iter(cluster.ledger(usher_billing::refusal::warning));
     add(Subject::Stripe, refusal, Some("Stripe has refused a call."));

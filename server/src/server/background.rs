@@ -101,6 +101,7 @@ impl Background {
             self.start("billing", &billing, usher_billing::worker::run);
         }
         self.start("site-licenses", &worker, usher_sites::leaving::run);
+        self.start("grant-parts", &worker, usher_sites::parts::run);
         self.start("list-indexes", &subjects.api, Api::maintain_indexes);
         self.start("limit-counts", &(Arc::clone(subjects.api.tally()), worker), tally::run);
     }

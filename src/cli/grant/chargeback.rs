@@ -4,8 +4,9 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
+use usher_reports::statistics::with_meters;
 
-use crate::cli::cells::gaps;
+use crate::cli::cells::{gaps, text};
 use crate::cli::license::chargeback::{By, rows, write};
 use crate::cli::output::{Output, remark};
 use crate::cli::{Answered, parse};
@@ -52,5 +53,18 @@ fn table(answer: &SiteChargeback) -> Vec<Vec<String>> {
         .map(|it| [answer.month(), it.pool(), it.plan()]);
     let fronts = [headings].into_iter().chain(pools);
     let join = |(front, rest): ([String; 3], Vec<String>)| front.into_iter().chain(rest).collect();
-    fronts.zip(rows(&answer.read_as())).map(join).collect()
+    let meters = answer.meters().into_iter();
+    let meters: Vec<_> = meters
+        .map(|it| ([answer.month(), it.pool(), it.plan()], it.used()))
+        .collect();
+    let period = [
+        answer.from().to_string(),
+        answer.to().to_string(),
+        text(answer.complete()),
+    ];
+    with_meters(
+        fronts.zip(rows(&answer.read_as())).map(join).collect(),
+        &meters,
+        &period,
+    )
 }

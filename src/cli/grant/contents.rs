@@ -15,6 +15,7 @@ pub(super) enum Contents {
         #[serde(flatten)]
         sender: Sender,
         request: RequestedAt,
+        periods: Vec<MeterPeriod>,
     },
     Usage {
         #[serde(flatten)]
@@ -23,6 +24,7 @@ pub(super) enum Contents {
         hours: Vec<Hour>,
         unit_days: Vec<UnitDay>,
         activation_days: Vec<ActivationDay>,
+        periods: Vec<MeterPeriod>,
     },
 }
 
@@ -65,4 +67,17 @@ pub(super) struct ActivationDay {
     pub(super) activated: Option<u64>,
     pub(super) deactivated: Option<u64>,
     pub(super) in_use: Option<u64>,
+}
+
+/// The use of a meter in one period.
+#[derive(Deserialize)]
+pub(super) struct MeterPeriod {
+    pub(super) license: String,
+    pub(super) meter: String,
+    pub(super) started_at: String,
+    /// `None` for the open period.
+    pub(super) ended_at: Option<String>,
+    pub(super) used: Option<u64>,
+    pub(super) from_top_ups: Option<u64>,
+    pub(super) overage: Option<u64>,
 }

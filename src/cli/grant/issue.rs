@@ -36,7 +36,7 @@ pub(super) struct Issue {
     #[command(flatten)]
     request: Input,
 
-    /// A license to grant; can be repeated, and licenses of one plan add up. The list replaces the site's licenses [default: the site's active licenses]
+    /// A license to grant; can be repeated, may start later, and licenses of one plan add up. The list replaces the site's licenses [default: the site's active licenses]
     #[arg(long, value_name = "ID", conflicts_with = "root_key")]
     license: Vec<String>,
 
@@ -48,7 +48,7 @@ pub(super) struct Issue {
     #[arg(long, value_name = "TIME", value_parser = parse::until)]
     expires: Option<Timestamp>,
 
-    /// Issue the grant even if the site was restored or copied; every other copy can then no longer renew
+    /// Issue the grant even if the request may come from a second copy of the site; every other copy can then no longer renew
     #[arg(long)]
     allow: bool,
 

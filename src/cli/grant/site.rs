@@ -29,7 +29,7 @@ Example:
     /// Site: install a grant on all nodes
     ///
     /// The first grant makes the cluster a site permanently. Licenses that the grant does not cover are suspended. If it
-    /// has fewer seats than the pools, they shrink in proportion, and the newest sessions beyond it end. The command
+    /// has fewer seats than the pools, they shrink in proportion, and sessions end in those above their share. The command
     /// first shows who gains and who loses.
     #[command(after_help = "\
 Example:
@@ -41,7 +41,7 @@ Example:
         #[command(flatten)]
         consent: Consent,
     },
-    /// Site: show the installed grant and its pools
+    /// Site: show the installed grant, its meters and its pools
     #[command(after_help = "\
 Example:
   usher grant status")]

@@ -1,14 +1,15 @@
 //! Requests, grants and usage reports as tables.
 
-use super::contents::{ActivationDay, Contents, Hour, Sender, UnitDay};
-use crate::cli::cells::{cell, entitlements, gaps, minute, number};
+use super::contents::{ActivationDay, Contents, Hour, MeterPeriod, Sender, UnitDay};
+use crate::cli::cells::{cell, end, entitlements, gaps, minute, number, or_unlimited};
+use crate::cli::meter_flags;
 use crate::cli::output::{Cell, Page, Style};
 use crate::cli::resource::{Column, table};
 use crate::cli::seat_kind::{grace, seats_text};
 use crate::cli::unit_flags::counts;
 use crate::client::api::{
-    AdditionInGrant, InstalledGrant, LicenseInGrant, Object, PlanUnit, Pool, PoolUnit, SiteGrant, Time, TrueUp,
-    UsageSummary,
+    AdditionInGrant, InstalledGrant, LicenseInGrant, Object, PlanUnit, Pool, PoolUnit, SiteGrant, SiteMeter, Time,
+    TrueUp, UsageSummary,
 };
 
 const LICENSES: &[Column<LicenseInGrant>] = &[
@@ -64,11 +65,32 @@ const TOTALS: &[Column<TrueUp>] = &[
     ("UNITS AT MOST", |item| counts(&item.unit_peaks())),
 ];
 
-/// A row is a plan, the name of a meter, and its period.
-const METERS: &[Column<(String, String, Option<String>)>] = &[
-    ("PLAN", |(plan, ..)| Cell::new(plan)),
-    ("UNLIMITED METER", |(_, name, _)| Cell::new(name)),
-    ("PERIOD", |(.., period)| cell(period.clone())),
+/// A row is a plan, and one of its meters as in `--meter`.
+const METERS: &[Column<(String, String)>] = &[
+    ("PLAN", |(plan, _)| Cell::new(plan)),
+    ("METER", |(_, meter)| Cell::new(meter)),
+];
+
+const BALANCES: &[Column<SiteMeter>] = &[
+    ("METER", |item| cell(item.name())),
+    ("USED", |item| number(item.used())),
+    ("HELD", |item| number(item.held())),
+    ("LEFT", |item| or_unlimited(item.left())),
+    ("OVERAGE", |item| number(item.overage())),
+    ("RESETS", |item| end(item.resets_at())),
+    ("LICENSE", |item| cell(item.license())),
+];
+
+const PERIODS: &[Column<MeterPeriod>] = &[
+    ("LICENSE", |item| Cell::new(&item.license)),
+    ("METER", |item| Cell::new(&item.meter)),
+    ("FROM", |item| minute(Time::At(item.started_at.clone()))),
+    ("TO", |item| {
+        (item.ended_at.clone()).map_or_else(|| Cell::new("open"), |at| minute(Time::At(at)))
+    }),
+    ("USED", |item| number(item.used)),
+    ("FROM TOP-UPS", |item| number(item.from_top_ups)),
+    ("OVERAGE", |item| number(item.overage)),
 ];
 
 /// A row is a license, the name of a meter, and its total.
@@ -118,7 +140,7 @@ pub(super) fn file(page: Page, contents: &Contents) -> String {
         Contents::Usage {
             sender, usage: summary, ..
         } => format!("{}\n{}", page.details(&sender_lines(sender)), usage(page, summary)),
-        Contents::Request { sender, request } => {
+        Contents::Request { sender, request, .. } => {
             let mut lines = sender_lines(sender);
             lines.extend([
                 ("requested", minute(request.at())),
@@ -139,20 +161,28 @@ fn sender_lines(sender: &Sender) -> Vec<(&'static str, Cell)> {
     ]
 }
 
-/// The hours and days of a usage report; empty for other files.
+/// The hours and days of a usage report, and the periods of meters in a report or a request.
 pub(super) fn hours(page: Page, contents: &Contents) -> String {
-    let Contents::Usage {
-        hours,
-        unit_days,
-        activation_days,
-        ..
-    } = contents
-    else {
-        return String::new();
-    };
-    section(page, HOURS, hours)
-        + &section(page, UNIT_DAYS, unit_days)
-        + &section(page, ACTIVATION_DAYS, activation_days)
+    match contents {
+        Contents::Grant { .. } => String::new(),
+        Contents::Request { periods, .. } => section(page, PERIODS, periods),
+        Contents::Usage {
+            hours,
+            unit_days,
+            activation_days,
+            periods,
+            ..
+        } => {
+            section(page, HOURS, hours)
+                + &section(page, UNIT_DAYS, unit_days)
+                + &section(page, ACTIVATION_DAYS, activation_days)
+                + &section(page, PERIODS, periods)
+        }
+    }
+}
+
+pub(super) fn balances(page: Page, meters: &[SiteMeter]) -> String {
+    section(page, BALANCES, meters)
 }
 
 pub(super) fn usage(page: Page, usage: &UsageSummary) -> String {
@@ -189,7 +219,8 @@ pub(super) fn installed(page: Page, installed: &InstalledGrant) -> String {
         pools += "\nNo pools yet. `usher grant pool` creates one, with a license key.\n";
     }
     let warnings = installed.notices().into_iter().chain(installed.warning());
-    warnings.fold(grant(page, &installed.grant()) + &pools, |all, warning| {
+    let shown = grant(page, &installed.grant()) + &balances(page, &installed.meters()) + &pools;
+    warnings.fold(shown, |all, warning| {
         format!("{all}\n{}\n", page.paint(Style::Warning, &warning))
     })
 }
@@ -201,13 +232,21 @@ fn grant(page: Page, grant: &SiteGrant) -> String {
         ("serial", cell(grant.serial())),
         ("expires", minute(grant.expires_at())),
     ];
+    let mut text = page.details(&lines) + &licenses(page, &grant.licenses());
+    for part in grant.later() {
+        text = text + "\n" + &page.details(&[("from", minute(part.starts_at()))]) + &licenses(page, &part.licenses());
+    }
+    text
+}
+
+fn licenses(page: Page, licenses: &[LicenseInGrant]) -> String {
     let (mut units, mut additions, mut meters) = (Vec::new(), Vec::new(), Vec::new());
-    for license in grant.licenses() {
+    for license in licenses {
         meters.extend(
             license
                 .meters()
                 .into_iter()
-                .map(|(name, it)| (license.plan(), name, it.period())),
+                .map(|(name, it)| (license.plan(), meter_flags::text(&name, &it))),
         );
         units.extend(
             license
@@ -222,8 +261,7 @@ fn grant(page: Page, grant: &SiteGrant) -> String {
                 .map(|addition| (license.plan(), addition)),
         );
     }
-    page.details(&lines)
-        + &section(page, LICENSES, &grant.licenses())
+    section(page, LICENSES, licenses)
         + &section(page, UNITS, &units)
         + &section(page, ADDITIONS, &additions)
         + &section(page, METERS, &meters)

@@ -38,7 +38,7 @@ pub(super) enum Verb {
 Example:
   usher grant list")]
     List(Paging),
-    /// Vendor: import a site's usage report into the statistics of its licenses
+    /// Vendor: import a site's usage report into the statistics and the meters of its licenses
     #[command(after_help = "\
 Example:
   usher grant import-usage site.usage")]
@@ -78,12 +78,17 @@ impl Verb {
                 let body = json!({"file": *report.read()?});
                 let site = client.call(api::import_site_usage(&body)).await?;
                 remark_all(site.warnings().iter().map(|warning| format!("warning: {warning}")));
-                Ok(output.answer(&site, |page| tables::usage(*page, &site.usage()))?)
+                Ok(output.answer(&site, |page| {
+                    tables::usage(*page, &site.usage()) + &tables::balances(*page, &site.meters())
+                })?)
             }
             Self::FreeLicense { site, license, consent } => {
                 let (mut consequence, known) = (Consequence::default(), client.call(api::get_site(&site)).await?);
                 for it in known.leaving().iter().filter(|it| it.id() == pasted::name(&license)) {
-                    consequence.loss(overlap(&it.id(), &it.until()));
+                    if it.until().timestamp().is_some_and(|end| end > parse::now()) {
+                        consequence.loss(overlap(&it.id(), &it.until()));
+                    }
+                    add_balances(&mut consequence, &known, Some(&it.id()));
                 }
                 consequence.confirm(consent)?;
                 let freed = client
@@ -118,7 +123,27 @@ fn removal(site: &Site) -> Consequence {
             consequence.loss(overlap(&license, &end));
         }
     }
+    add_balances(&mut consequence, site, None);
     consequence
+}
+
+/// Lets a person confirm the balances with which the site's licenses return, or one of them.
+fn add_balances(consequence: &mut Consequence, site: &Site, license: Option<&str>) {
+    for meter in site
+        .meters()
+        .iter()
+        .filter(|it| license.is_none_or(|id| it.license() == id))
+    {
+        let left = meter.left().map_or_default(|left| format!(" and {left} left"));
+        consequence.loss(format!(
+            "{} returns with {} {} used{left}, as the site has counted until {}. Later use is lost, unless you first \
+             import a usage report.",
+            meter.license(),
+            meter.used().unwrap_or(0),
+            meter.name(),
+            meter.counted_at().timestamp().map_or_default(|at| at.to_string()),
+        ));
+    }
 }
 
 fn overlap(license: &str, end: &Time) -> String {

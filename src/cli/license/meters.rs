@@ -4,7 +4,7 @@ use clap::Subcommand;
 use serde_json::{Value, json};
 
 use super::{Which, time_zone};
-use crate::cli::cells::{cell, end, minute, number, text};
+use crate::cli::cells::{cell, end, minute, number, or_unlimited, text};
 use crate::cli::consequence::{Consent, Consequence};
 use crate::cli::listing::{Paging, all_items};
 use crate::cli::meter_flags::{amount, named};
@@ -139,10 +139,6 @@ fn own_allowance(text: &str) -> Result<Value, String> {
     })
 }
 
-fn or_unlimited(amount: Option<u64>) -> Cell {
-    Cell::number(amount.map_or_else(|| "unlimited".to_owned(), |it| it.to_string()))
-}
-
 fn resets(item: &LicenseMeter) -> Cell {
     match item.resets_at() {
         Time::Null if item.awaits_renewal() == Some(true) => Cell::new("with the renewal"),
@@ -262,7 +258,11 @@ impl Verb {
             } => {
                 let mut body = json!({"meter": meter, "amount": amount, "reference": reference});
                 set(&mut body, "until", time_zone::resolve(client, until).await?);
-                return TOP_UPS.show(output, &client.call(api::add_top_up(id, &body)).await?);
+                let top_up = client.call(api::add_top_up(id, &body)).await?;
+                if super::is_at_site(client, id).await {
+                    remark("The site gets this top-up with its next grant.");
+                }
+                return TOP_UPS.show(output, &top_up);
             }
             Self::RemoveTopUp { top_up, consent, .. } => {
                 let all = all_items(client, api::list_top_ups(id)).await?;
@@ -276,7 +276,20 @@ impl Verb {
             Self::TopUps { paging, .. } => return TOP_UPS.list(client, output, &paging, api::list_top_ups(id)).await,
             Self::Holds { paging, .. } => return HOLDS.list(client, output, &paging, api::list_holds(id)).await,
         }
+        remark_on_site(client, id).await;
         METERS.list_whole(client, output, api::list_meters(id)).await
+    }
+}
+
+/// Says whose figures a list has, if the license is at a site or is a pool.
+async fn remark_on_site(client: &Client, id: &str) {
+    for meter in all_items(client, api::list_meters(id)).await.unwrap_or_default() {
+        let name = meter.name();
+        if let Some(at) = meter.counted_at().timestamp() {
+            remark(&format!("The site counts {name}, and has reported until {at}."));
+        } else if let Some(used) = meter.used_by_pool() {
+            remark(&format!("All pools share {name}. This one has used {used}."));
+        }
     }
 }
 

@@ -1,5 +1,6 @@
 //! The claims and parsers that the request, the grant and the usage report share.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::RangeInclusive;
 
@@ -122,4 +123,36 @@ pub(super) fn text(claims: &mut Members, name: &str) -> Result<String, JsonError
     claims.require(name, "1 to 200 characters without control characters", |value| {
         value.text().filter(is_plain)
     })
+}
+
+/// Reads the object `claim` as a map from names to values, each of which is read with `read`.
+pub(super) fn by_name<T>(claims: &mut Members, claim: &str, read: Reader<T>) -> Result<BTreeMap<String, T>, JsonError> {
+    let path = claims.path(claim);
+    let member = |(name, value): (String, Json)| {
+        let value = exactly(Members::of(value, &format!("{path}.{name}"))?, read)?;
+        Ok((name, value))
+    };
+    claims
+        .require(claim, "an object", members)?
+        .into_iter()
+        .map(member)
+        .collect()
+}
+
+pub(super) fn members(value: Json) -> Option<BTreeMap<String, Json>> {
+    match value {
+        Json::Object(members) => Some(members),
+        _ => None,
+    }
+}
+
+/// Reads a list of objects that is left out if it is empty.
+pub(super) fn optional_objects<T>(claims: &mut Members, name: &str, read: Reader<T>) -> Result<Vec<T>, JsonError> {
+    let items = claims.optional(name, "a list", |value| list(value, Some))?;
+    let read = |item| exactly(Members::of(item, name)?, read);
+    items.into_iter().flatten().map(read).collect()
+}
+
+pub(super) fn whole_or_zero(claims: &mut Members, name: &str) -> Result<u64, JsonError> {
+    Ok(claims.optional(name, "a whole number", Json::whole)?.unwrap_or(0))
 }

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use super::claims::{SiteState, exactly, objects, text, time, words};
+use super::claims::{SiteState, exactly, number, objects, optional_objects, text, time, words};
 use super::error::SiteFileError;
 use super::granted_license::GrantedLicense;
+use super::meters::GrantedCounts;
 use crate::chain::{certified_signer, verify_chain_undated};
 use crate::issue::issue_certificate;
 use crate::issuer::{IssuerClaims, IssuerLimits};
@@ -47,6 +48,21 @@ pub struct GrantClaims {
     /// decides which claims the site's usage reports may contain.
     #[serde(rename = "ver", skip_serializing_if = "Option::is_none")]
     pub version: Option<u32>,
+    /// The further parts of the grant, in order. Sites before 0.6.0 refuse a grant with this claim or with `counts`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub later: Vec<LaterPart>,
+    /// The periods, use and top-ups of each license that has meters.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub counts: Vec<GrantedCounts>,
+}
+
+/// The licenses that replace those of a grant on the date on which one of them starts.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct LaterPart {
+    /// The date, in milliseconds since 1970.
+    pub from_ms: u64,
+    /// All licenses that the site may serve from then on.
+    pub licenses: Vec<GrantedLicense>,
 }
 
 /// A grant whose chain was verified up to a root key.
@@ -67,7 +83,7 @@ pub fn issue_grant(
     site: PublicKey,
     claims: &GrantClaims,
 ) -> Result<String, SiteFileError> {
-    let offline_ms = claims.licenses.iter().map(GrantedLicense::offline_ms_max).max();
+    let offline_ms = claims.all_licenses().map(GrantedLicense::offline_ms_max).max();
     let grace_max = Seconds::new(offline_ms.unwrap_or(0).div_ceil(1_000));
     let leaf = IssuerClaims {
         issuer: signer.kid(),
@@ -140,6 +156,13 @@ impl GrantClaims {
                 seen: SiteState::read(claims, "seen")?,
                 licenses: objects(claims, "licenses", 1..=GRANT_LICENSES_MAX, GrantedLicense::read)?,
                 version: claims.optional("ver", "a whole number of at most 32 bits", Json::whole)?,
+                later: optional_objects(claims, "later", |part| {
+                    Ok(LaterPart {
+                        from_ms: number(part, "from_ms")?,
+                        licenses: objects(part, "licenses", 1..=GRANT_LICENSES_MAX, GrantedLicense::read)?,
+                    })
+                })?,
+                counts: optional_objects(claims, "counts", GrantedCounts::read)?,
             })
         });
         read.map_err(|source| VerifyError::Claims {
@@ -148,8 +171,27 @@ impl GrantClaims {
         })
     }
 
+    /// The licenses of all parts. A license is in each part in which it is valid.
+    pub fn all_licenses(&self) -> impl Iterator<Item = &GrantedLicense> {
+        self.parts().flatten()
+    }
+
+    fn parts(&self) -> impl Iterator<Item = &Vec<GrantedLicense>> {
+        std::iter::once(&self.licenses).chain(self.later.iter().map(|part| &part.licenses))
+    }
+
+    /// The grant without the parts that others have replaced by a time, and the start of the part that applies then.
+    /// The first part starts at 0.
+    pub fn at(mut self, ms: u64) -> (Self, u64) {
+        let begun = self.later.partition_point(|part| part.from_ms <= ms);
+        let Some(LaterPart { from_ms, licenses }) = self.later.drain(..begun).next_back() else {
+            return (self, 0);
+        };
+        (Self { licenses, ..self }, from_ms)
+    }
+
     fn products(&self) -> BTreeSet<ProductCode> {
-        self.licenses.iter().map(|license| license.product.clone()).collect()
+        self.all_licenses().map(|license| license.product.clone()).collect()
     }
 
     fn check(&self, site: &IssuerClaims) -> Result<(), SiteFileError> {
@@ -160,17 +202,15 @@ impl GrantClaims {
         if !belongs {
             return Err(SiteFileError::CertificateDiffers);
         }
-        if let Some(late) = self
-            .licenses
-            .iter()
-            .find(|license| license.expires_at > self.expires_at)
-        {
+        if let Some(late) = self.all_licenses().find(|license| license.expires_at > self.expires_at) {
             return Err(SiteFileError::LicenseOutlivesGrant(late.id.clone()));
         }
-        let (mut ids, mut plans) = (BTreeSet::new(), BTreeSet::new());
-        for license in &self.licenses {
-            if !ids.insert(&license.id) || !plans.insert((&license.product, &license.plan)) {
-                return Err(SiteFileError::LicenseRepeated(license.id.clone()));
+        for part in self.parts() {
+            let (mut ids, mut plans) = (BTreeSet::new(), BTreeSet::new());
+            for license in part {
+                if !ids.insert(&license.id) || !plans.insert((&license.product, &license.plan)) {
+                    return Err(SiteFileError::LicenseRepeated(license.id.clone()));
+                }
             }
         }
         Ok(())

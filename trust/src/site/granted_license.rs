@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::claims::{exactly, list, number, text, time};
-use super::granted_units::{GrantedUnits, counts, members};
+use super::claims::{by_name, exactly, number, optional_objects, text, time};
+use super::granted_units::{GrantedUnits, counts};
+use super::meters::{MeterLimit, MeterPeriod};
 use crate::json::{Json, JsonError, Members};
 use crate::name::{LicenseId, PlanCode, ProductCode};
 use crate::session::{EntitlementValue, OfflineMode, read_entitlements, read_offline_mode};
@@ -76,9 +77,12 @@ pub struct GrantedLicense {
     /// On how many computers a system user may use one seat; `None` is the default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub computers_per_user: Option<u32>,
-    /// The license's unlimited meters, each with its period. Sites before 0.5.0 refuse a grant with this claim.
+    /// The license's meters, each with its period. Sites before 0.5.0 refuse a grant with this claim.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub meters: BTreeMap<String, MeterPeriod>,
+    /// The limits of those meters that have one. Sites before 0.6.0 refuse a grant with this claim.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub limits: BTreeMap<String, MeterLimit>,
 }
 
 /// Seats and units that a license has in addition to its own, until a date.
@@ -99,18 +103,14 @@ pub struct GrantedAddition {
 
 impl GrantedAddition {
     pub(super) fn read_all(claims: &mut Members) -> Result<Vec<Self>, JsonError> {
-        let read = |addition| {
-            exactly(Members::of(addition, "add")?, |claims| {
-                Ok(Self {
-                    expires_at: time(claims, "exp")?,
-                    seats: number(claims, "seats")?,
-                    units: claims.require("units", "an object of whole numbers of 32 bits", counts)?,
-                    is_purchase: claims.flag("lic")?,
-                })
+        optional_objects(claims, "add", |claims| {
+            Ok(Self {
+                expires_at: time(claims, "exp")?,
+                seats: number(claims, "seats")?,
+                units: claims.require("units", "an object of whole numbers of 32 bits", counts)?,
+                is_purchase: claims.flag("lic")?,
             })
-        };
-        let all = claims.optional("add", "a list", |value| list(value, Some))?;
-        all.into_iter().flatten().map(read).collect()
+        })
     }
 }
 
@@ -149,34 +149,6 @@ impl GrantedActivation {
                 list_machines: claims.optional("list_machines", "`true` or `false`", Json::boolean)?,
             })
         })
-    }
-}
-
-/// When a meter's count starts again.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum MeterPeriod {
-    /// Every day.
-    Day,
-    /// Every month.
-    Month,
-    /// Every year.
-    Year,
-    /// The count only grows.
-    Never,
-}
-
-impl MeterPeriod {
-    fn read_all(value: Json) -> Option<BTreeMap<String, Self>> {
-        let read = |period: Json| match period.text()?.as_str() {
-            "day" => Some(Self::Day),
-            "month" => Some(Self::Month),
-            "year" => Some(Self::Year),
-            "never" => Some(Self::Never),
-            _ => None,
-        };
-        let meters = members(value)?.into_iter();
-        meters.map(|(name, period)| Some((name, read(period)?))).collect()
     }
 }
 
@@ -249,6 +221,11 @@ impl GrantedLicense {
             meters: claims
                 .optional("meters", "periods by name", MeterPeriod::read_all)?
                 .unwrap_or_default(),
+            limits: if claims.has("limits") {
+                by_name(claims, "limits", MeterLimit::read)?
+            } else {
+                BTreeMap::new()
+            },
         })
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::claims::{Reader, exactly, number, text};
+use super::claims::{by_name, exactly, members, number, text};
 use crate::json::{Json, JsonError, Members};
 
 /// The units of a license in a grant.
@@ -60,28 +60,7 @@ impl GrantedUnits {
     }
 }
 
-pub(super) fn members(value: Json) -> Option<BTreeMap<String, Json>> {
-    match value {
-        Json::Object(members) => Some(members),
-        _ => None,
-    }
-}
-
 pub(super) fn counts(value: Json) -> Option<BTreeMap<String, u32>> {
     let members = members(value)?.into_iter();
     members.map(|(name, count)| Some((name, count.whole()?))).collect()
-}
-
-/// Reads the object `claim` as a map from names to values, each of which is read with `read`.
-fn by_name<T>(claims: &mut Members, claim: &str, read: Reader<T>) -> Result<BTreeMap<String, T>, JsonError> {
-    let path = claims.path(claim);
-    let member = |(name, value): (String, Json)| {
-        let value = exactly(Members::of(value, &format!("{path}.{name}"))?, read)?;
-        Ok((name, value))
-    };
-    claims
-        .require(claim, "an object", members)?
-        .into_iter()
-        .map(member)
-        .collect()
 }

@@ -8,6 +8,7 @@ mod error;
 mod grant;
 mod granted_license;
 mod granted_units;
+mod meters;
 mod request;
 mod self_signed;
 mod usage;
@@ -15,10 +16,15 @@ mod usage;
 pub use claims::{AuditHash, SiteState};
 pub use error::SiteFileError;
 pub use grant::{
-    GRANT_LICENSES_MAX, GrantClaims, VerifiedGrant, issue_grant, read_grant_unverified, root_of_grant, verify_grant,
+    GRANT_LICENSES_MAX, GrantClaims, LaterPart, VerifiedGrant, issue_grant, read_grant_unverified, root_of_grant,
+    verify_grant,
 };
-pub use granted_license::{GrantedActivation, GrantedAddition, GrantedLicense, Holder, MeterPeriod};
+pub use granted_license::{GrantedActivation, GrantedAddition, GrantedLicense, Holder};
 pub use granted_units::{GrantedFeature, GrantedUnit, GrantedUnits};
+pub use meters::{
+    ClosedPeriod, CountedPeriod, GrantedCount, GrantedCounts, GrantedTopUp, MeterLimit, MeterPeriod, PeriodStart,
+    ReportedCount,
+};
 pub use request::{Continuation, RequestClaims, sign_request, verify_request};
 pub use usage::{ActivationDay, LicenseUsage, UnitDay, UsageClaims, UsedDays, UsedHour, sign_usage, verify_usage};
 

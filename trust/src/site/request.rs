@@ -4,11 +4,13 @@ use serde::Serialize;
 
 use super::claims::{AuditHash, SiteState, list, number, objects};
 use super::error::SiteFileError;
+use super::meters::ReportedCount;
 use super::self_signed;
 use crate::json::Json;
 use crate::key::{KeyId, PublicKey, SigningKey};
 use crate::name::ClusterId;
 use crate::roots::RootSet;
+use crate::time::UnixSeconds;
 use crate::verify_error::Artefact;
 
 const CONTINUATIONS_MAX: usize = 16;
@@ -26,6 +28,9 @@ pub struct RequestClaims {
     /// Consistency proofs that the site's audit log extends the logs of its earlier requests. There are several,
     /// because the site cannot know which request the vendor saw last.
     pub continues: Vec<Continuation>,
+    /// The meters for which a grant had `counts`. A vendor before 0.6.0 issues no such grant, and refuses this claim.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub counts: Vec<ReportedCount>,
 }
 
 /// A consistency proof (RFC 6962) from an earlier audit log to that of the request.
@@ -54,6 +59,13 @@ impl Continuation {
             proof: std::iter::once(hash).chain(roots).map(AuditHash).collect(),
         }
     }
+
+    /// Adds the time of the site's last restore or recovery to [`Self::of_site`]. It begins the first hash.
+    #[must_use]
+    pub fn restored_at(mut self, at: UnixSeconds) -> Self {
+        self.proof[0].0[..8].copy_from_slice(&at.get().to_be_bytes());
+        self
+    }
 }
 
 impl RequestClaims {
@@ -61,6 +73,13 @@ impl RequestClaims {
     pub fn version(&self) -> Option<u32> {
         let stated = self.continues.iter().find(|earlier| earlier.size == 0)?;
         Some(u32::from_be_bytes(*stated.proof.first()?.0.last_chunk()?))
+    }
+
+    /// When the site was last restored or recovered. Sites before 0.6.0 do not say.
+    pub fn restored_at(&self) -> Option<UnixSeconds> {
+        let stated = self.continues.iter().find(|earlier| earlier.size == 0)?;
+        let at = u64::from_be_bytes(*stated.proof.first()?.0.first_chunk()?);
+        (at > 0).then(|| UnixSeconds::new(at))
     }
 
     /// Whether the site trusts this root key; `None` if the request does not list the site's roots.
@@ -98,6 +117,7 @@ pub fn verify_request(file: &str) -> Result<(PublicKey, RequestClaims), SiteFile
                     proof: earlier.require("proof", "a list of hashes", |value| list(value, AuditHash::read))?,
                 })
             })?,
+            counts: ReportedCount::read_all(claims)?,
         })
     })
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use serde::{Serialize, Serializer};
 
-use super::claims::{exactly, list, number, objects, time};
+use super::claims::{exactly, list, members, number, objects, time};
 use super::error::SiteFileError;
 use super::grant::GRANT_LICENSES_MAX;
-use super::granted_units::members;
+use super::meters::{ReportedCount, totals};
 use super::self_signed;
 use crate::json::{Json, JsonError, Members};
 use crate::key::{PublicKey, SigningKey};
@@ -32,6 +32,9 @@ pub struct UsageClaims {
     /// The times that the site has lost by a restore, in order. Only reported if the grant's `ver` is at least 6.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub gaps: Vec<[UnixSeconds; 2]>,
+    /// The meters as they are when the report is made, whatever its period.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub counts: Vec<ReportedCount>,
 }
 
 /// The usage of all pools of one granted license.
@@ -201,11 +204,6 @@ fn gap(value: Json) -> Option<[UnixSeconds; 2]> {
     list(value, |time| time.whole().map(UnixSeconds::new))?.try_into().ok()
 }
 
-fn totals(value: Json) -> Option<BTreeMap<String, u64>> {
-    let meters = members(value)?.into_iter();
-    meters.map(|(name, total)| Some((name, total.whole()?))).collect()
-}
-
 /// Creates a usage file.
 pub fn sign_usage(key: &SigningKey, claims: &UsageClaims) -> Result<String, SiteFileError> {
     self_signed::sign(Artefact::Usage, key, claims)
@@ -234,6 +232,7 @@ pub fn verify_usage(file: &str) -> Result<(PublicKey, UsageClaims), SiteFileErro
                 })
             })?,
             gaps: (claims.optional("gaps", "lists of two times", |value| list(value, gap))?).unwrap_or_default(),
+            counts: ReportedCount::read_all(claims)?,
         })
     })
 }

@@ -147,6 +147,8 @@ const COMMANDS: { [name: string]: { action?: string; done?: string } } = {
   install_grant_with: { action: 'install a grant' },
   install_grant_with_units: { action: 'install a grant' },
   install_grant_with_settings: { action: 'install a grant' },
+  install_grant_part: { action: 'install a grant' },
+  import_use: { action: "import a site's count of a meter" },
   change_units: { action: "change a license's units", done: 'Units changed' },
   add_top_up: { action: 'add a top-up', done: 'Top-up added' },
   remove_top_up: { action: 'remove a top-up', done: 'Top-up removed' },

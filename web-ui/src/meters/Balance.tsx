@@ -1,6 +1,7 @@
 // What a license has used of a meter in this period, and what is left.
 import type { License } from '../api/queries';
 import { endFact } from '../billing/LicenseEnd';
+import { dateText } from '../format/time';
 import { FactList } from '../ui/FactList';
 import { EndDate } from '../ui/Time';
 import type { Meter } from './queries';
@@ -30,6 +31,7 @@ function nextOf(license: License, { allowance, awaits_renewal, resets_at }: Mete
 
 export function Balance({ license, meter, isStaff }: { license: License; meter: Meter; isStaff: boolean }) {
   const { allowance, used, held, overage, overage_left, charged, not_counted, from_top_ups } = meter;
+  const { counted_at, used_by_pool } = meter;
   const stopped = license.status !== 'active' && STOPPED[license.status];
   const left = stopped ? null : meter.left;
   const parts = Object.entries({ used, held, left: left ?? 0 });
@@ -61,6 +63,9 @@ export function Balance({ license, meter, isStaff }: { license: License; meter: 
         facts={{
           Allowance: `${allowance == null ? 'Unlimited' : `${grouped(allowance)} ${EACH[meter.period]}`}${own}`,
           ...(!stopped && next),
+          ...(used_by_pool != null && {
+            'Used by this pool': explained(used_by_pool, 'The other figures are for all pools together'),
+          }),
           ...(from_top_ups > 0 && { 'Used from top-ups': grouped(from_top_ups) }),
           // With nothing left, people need to know that overage lets them continue.
           ...((overage > 0 || (left === 0 && overage_left !== 0)) && {
@@ -71,7 +76,11 @@ export function Balance({ license, meter, isStaff }: { license: License; meter: 
         }}
       />
       {license.at_site && (
-        <div className="dim small">The site counts its own use, and sends it in its usage reports.</div>
+        <div className="dim small">
+          {counted_at
+            ? `As the site has reported until ${dateText(counted_at)}. A top-up reaches it with its next grant.`
+            : 'The site counts its own use, and sends it in its usage reports.'}
+        </div>
       )}
     </div>
   );

@@ -40,14 +40,14 @@ function MeterPanel({ license, meter }: { license: License; meter: Meter }) {
   // Only its grant changes the meters of a site.
   const mayChange = !useIsSite(may.sell) && may.sell;
   const mayGive = mayChange && !license.trial && license.status !== 'revoked';
-  const mayLower = mayChange && meter.used > meter.from_top_ups;
+  const mayLower = mayChange && !meter.counted_at && meter.used > meter.from_top_ups;
   const isBuyer = !isStaff && may.pay;
   const sold = useQuery({ ...billing.ofLicense(license.id), enabled: isBuyer }).data;
   const buy = isBuyer && sold?.top_ups && <BuyTopUp license={license} sold={sold} meter={name} />;
   const props = { license: license.id, meter, onClose: close };
   const actions = (
     <>
-      {mayGive && !meter.unlimited && !license.at_site && (
+      {mayGive && !meter.unlimited && (!license.at_site || meter.counted_at) && (
         <Button variant="default" size="compact-sm" onClick={() => open(`top-up:${name}`)}>
           Add a top-up
         </Button>
@@ -62,11 +62,11 @@ function MeterPanel({ license, meter }: { license: License; meter: Meter }) {
     <Panel title={`Usage of ${name}`} actions={mayGive || mayLower ? actions : buy} flush>
       <div className="meter">
         <Balance license={license} meter={meter} isStaff={isStaff} />
-        <MeterPlot meter={meter} />
+        {meter.days.length > 0 && <MeterPlot meter={meter} />}
       </div>
       {error && <ErrorMessage error={error} />}
       {topUps.data && (
-        <TopUps license={license.id} meter={name} all={topUps.data} mayChange={may.sell} isStaff={isStaff} />
+        <TopUps license={license.id} meter={name} all={topUps.data} mayChange={mayChange} isStaff={isStaff} />
       )}
       {showsHolds && holds.data && (
         <Holds license={license.id} meter={name} all={holds.data} mayChange={isStaff && may.support} />

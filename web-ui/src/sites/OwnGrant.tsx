@@ -6,11 +6,12 @@ import { api, type Schemas } from '../api/client';
 import type { InstalledGrant } from '../api/sites';
 import { useSave } from '../api/useSave';
 import { usePermissions } from '../auth/login';
-import { seatNumber } from '../format/seats';
+import { seatCount, seatNumber } from '../format/seats';
 import { dateText, withReadableTimes } from '../format/time';
 import { UTC } from '../format/timeZone';
 import { countsText } from '../format/units';
 import { LicenseKeyDialog } from '../forms/LicenseKeyDialog';
+import { meterLines } from '../meters/text';
 import { Callout } from '../ui/Callout';
 import { ShortId } from '../ui/CopyIcon';
 import { ErrorMessage } from '../ui/ErrorMessage';
@@ -22,6 +23,7 @@ import { Table } from '../ui/Table';
 import { EndDate } from '../ui/Time';
 import { useDialog } from '../ui/useDialog';
 import { saveFile } from './files';
+import { balanceFacts } from './meters';
 import { SiteChargeback } from './SiteChargeback';
 import { InstallForm, PoolForm, RootForm, UsageReport } from './siteForms';
 import { additionsText, spareSeats, spareUnits, unitsText } from './units';
@@ -96,6 +98,11 @@ export function OwnGrant({ installed }: { installed: InstalledGrant }) {
       {grant?.licenses.map((license) => (
         <Pools key={license.id} license={license} installed={installed} />
       ))}
+      {grant?.later?.map(({ starts_at, licenses }) => (
+        <Callout key={starts_at} title={`From ${dateText(starts_at, UTC)}, this site has`}>
+          {licenses.map(({ name, terms }) => `${name}, ${seatCount(terms.seats)}`).join('; ')}
+        </Callout>
+      ))}
       {installed.pools.length > 0 && <SiteChargeback />}
       {dialog === 'install' && <InstallForm onClose={close} />}
       {dialog === 'root' && <RootForm onClose={close} />}
@@ -130,7 +137,8 @@ function Pools({ license, installed }: { license: Schemas['LicenseInGrant']; ins
               'Units not in a pool': countsText(spare),
             }),
             ...(additionsText(license) && { 'In addition': additionsText(license) }),
-            ...(license.meters && { 'Unlimited meters': Object.keys(license.meters).join(', ') }),
+            ...(license.meters && { Meters: meterLines(license.meters).join(', ') }),
+            ...balanceFacts(license.id, installed.meters),
             Ends: <EndDate time={license.expires_at} />,
           }}
         />

@@ -47,10 +47,11 @@ const COLUMNS: Column<Site>[] = [
 
 /** The customer's name, with links that download the site's refused requests. */
 function customer({ id, grant, refusals }: Site) {
+  const kept = refusals.filter(({ file }) => file);
   return (
     <div>
       <b>{grant.customer}</b>
-      {refusals.map(({ reason, at, file }) => (
+      {kept.map(({ reason, at, file }) => (
         <div key={reason}>
           <Anchor component="button" size="xs" ta="left" onClick={() => saveFile(`${id}-${reason}.request`, file)}>
             Request refused as {reason}, {dateText(at, UTC)}
@@ -149,7 +150,7 @@ export function VendorSites({ mayIssue }: { mayIssue: boolean }) {
 function Notices({ customer, notices }: { customer: string; notices: string[] }) {
   if (notices.length === 0) return null;
   return (
-    <Callout tone="warn" title={`The grant of ${customer} differs from its licenses`}>
+    <Callout tone="warn" title={`About the grant of ${customer}`}>
       <ul>
         {[...new Set(notices)].map((notice) => (
           <li key={notice}>{notice}</li>
@@ -162,7 +163,7 @@ function Notices({ customer, notices }: { customer: string; notices: string[] })
 function Decision({ site, refused }: { site: Site; refused: NonNullable<Site['refused']> }) {
   const allow = useIssue();
   const { sell } = usePermissions();
-  const preview = usePreview({ file: refused.file }, sell);
+  const preview = usePreview({ file: refused.file }, sell && Boolean(refused.file));
   return (
     <Callout
       tone={refused.reason === 'copied' ? 'bad' : 'warn'}
@@ -174,7 +175,8 @@ function Decision({ site, refused }: { site: Site; refused: NonNullable<Site['re
       </div>
       <Changes changes={preview.data?.changes} />
       {allow.error && <ErrorMessage error={allow.error} />}
-      {sell && (
+      {!refused.file && <div>The request was too long to keep. To allow it, use `usher grant issue --allow`.</div>}
+      {sell && refused.file && (
         <Button
           variant="default"
           size="xs"

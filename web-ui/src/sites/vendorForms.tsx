@@ -18,6 +18,7 @@ import { SaveDialog } from '../ui/SaveDialog';
 import { FileChoice, saveGrant } from './files';
 import { Changes, Inspection, useInspection } from './inspection';
 import { UsageTotals } from './UsageTotals';
+import { ReturningBalances } from './meters';
 
 /** Issues a grant and saves its file. */
 export const useIssue = (onDone?: () => void) =>
@@ -97,15 +98,21 @@ export function IssueForm({ onClose }: { onClose: () => void }) {
   );
 }
 
+/** The first licenses with a status that can be granted beside the chosen ones. */
+function useFound(status: 'active' | 'not_started', search: string | undefined, chosen: License[]) {
+  const found = useInfiniteQuery({
+    ...queries.licenses({ search, status, customer: chosen[0]?.customer.id, sort: 'customer' }),
+    enabled: search !== undefined,
+  });
+  return found.data?.pages[0]?.items ?? [];
+}
+
 function LicensesSelect({ chosen, onChange }: { chosen: License[]; onChange: (licenses: License[]) => void }) {
   const [typed, setTyped] = useState('');
   const [asked] = useDebouncedValue(typed.trim(), 200);
   const search = useQuery({ queryKey: ['without key', asked], queryFn: () => withoutKey(asked, 'id') }).data;
-  const found = useInfiniteQuery({
-    ...queries.licenses({ search, status: 'active', customer: chosen[0]?.customer.id, sort: 'customer' }),
-    enabled: search !== undefined,
-  });
-  const known = new Map([...chosen, ...(found.data?.pages[0]?.items ?? [])].map((license) => [license.id, license]));
+  const found = [useFound('active', search, chosen), useFound('not_started', search, chosen)].flat();
+  const known = new Map([...chosen, ...found].map((license) => [license.id, license]));
   return (
     <MultiSelect
       label="Licenses"
@@ -149,7 +156,7 @@ export function ImportForm({ onClose }: { onClose: () => void }) {
   );
 }
 
-export function RemoveForm({ site: { id, grant }, onClose }: { site: Site; onClose: () => void }) {
+export function RemoveForm({ site: { id, grant, meters }, onClose }: { site: Site; onClose: () => void }) {
   return (
     <SaveDialog
       title={`Remove the site of ${grant.customer}`}
@@ -163,6 +170,7 @@ export function RemoveForm({ site: { id, grant }, onClose }: { site: Site; onClo
         Its licenses can then be used here or at another site: {grant.licenses.map(({ name }) => name).join(', ')}. Its
         grant stays valid until {dateText(grant.expires_at, UTC)}.
       </Text>
+      <ReturningBalances meters={meters} />
     </SaveDialog>
   );
 }
@@ -187,6 +195,7 @@ export function FreeForm(props: { site: Site; license: Schemas['LeavingLicense']
         {license.id} can then be used twice: here at once, and at the site until {dateText(license.until, UTC)}, unless
         the site installs its last grant.
       </Text>
+      <ReturningBalances meters={site.meters?.filter((meter) => meter.license === license.id)} />
     </SaveDialog>
   );
 }

@@ -59,6 +59,8 @@ impl Ledger {
                 self.run(actor, &command)?;
             }
         }
+        let moved = self.meters_moved_by(command);
+        moved.iter().for_each(|license| self.settle_meters(*license));
         for write in &command.writes {
             let (key, revision) = (write.key, self.meta.seq);
             match write.body.clone() {
@@ -66,6 +68,7 @@ impl Ledger {
                 None => drop(self.documents.remove(key)),
             }
         }
+        moved.iter().for_each(|license| self.follow_calendar(*license));
         Ok(Outcome::Done)
     }
 

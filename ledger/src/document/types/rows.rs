@@ -1,6 +1,6 @@
 //! Documents, such as offers, subscriptions and outboxes. No decision about seats depends on them.
 //!
-//! The one exception is the [marker for a license that is at a site](crate::site::AT_SITE).
+//! The exceptions are the markers for a [license](crate::site::AT_SITE) and its [meters](crate::site::METERS_AT_SITE) at a site.
 //!
 //! The ledger does not read their bodies. It only guarantees that a write is atomic, and that it is rejected if a
 //! document that the writer read has changed since. A former leader's worker can therefore never overwrite newer work.

@@ -10,12 +10,17 @@ use crate::version::Feature;
 impl Ledger {
     /// The start and the end of the license's period that contains `at`. The first period also contains all earlier times.
     pub fn period_around(&self, license: LicenseId, period: Period, at: At) -> (At, At) {
-        let stored = self.sales.stored(license).map(|it| it.periods.starts_of(period));
-        if let Some(starts) = stored.filter(|starts| starts.clone().next().is_some()) {
-            return around(starts, period, at);
-        }
-        let license = self.license(license).expect("licenses are never removed");
-        around(self.released_starts(license, period), period, at)
+        around(self.period_starts_of(license, period), period, at)
+    }
+
+    /// The times from which a license's periods of one kind count, the earliest first. At a site, its grant has them.
+    pub(crate) fn period_starts_of(&self, license: LicenseId, period: Period) -> impl Iterator<Item = At> + Clone {
+        let granted = self.granted_meters(license).map(|it| &it.calendar.starts);
+        let stored = granted.or_else(|| self.sales.stored(license).map(|it| &it.periods.starts));
+        let stored = (stored.into_iter().flatten()).filter_map(move |(start, of)| (*of == period).then_some(*start));
+        let without_starts = self.license(license).filter(|_| stored.clone().next().is_none());
+        let released = without_starts.map(|license| self.released_starts(license, period));
+        stored.chain(released.into_iter().flatten())
     }
 
     /// The license's last moment, if the allowance that is due at `reset` waits for its renewal. The old period
@@ -27,7 +32,10 @@ impl Ledger {
         if !self.supports(Feature::Sales) {
             return self.waits_until_at_version_5(license, meter, reset);
         }
-        let time = self.paid_time(self.license(license)?);
+        let time = match self.granted_meters(license) {
+            Some(granted) => granted.calendar.paid,
+            None => self.paid_time(self.license(license)?),
+        };
         (!time.begins(meter.period, reset)).then_some(time.works_until)
     }
 }

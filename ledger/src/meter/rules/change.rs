@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::actor::Actor;
 use crate::audit::AuditEvent;
 use crate::command::Command;
-use crate::id::{MeterId, TopUpId};
+use crate::id::{LicenseId, MeterId, TopUpId};
 use crate::ledger::Ledger;
 use crate::meter::rules::period::Draft;
 use crate::meter::rules::terms::{TRIALS_ARE_UNLIMITED, check_amount};
@@ -96,7 +96,7 @@ impl Ledger {
                 "the meter has {UNSPENT_MAX} top-ups with a rest; replace some of them with a larger one"
             )));
         }
-        let used = self.pay_for_restored_use(command, amount);
+        let used = self.pay_for_restored_use(license, &command.meter, amount);
         self.meters.put_top_up(TopUp {
             license,
             id,
@@ -114,11 +114,11 @@ impl Ledger {
 
     /// In the first day after a restore, a new top-up may be one that was lost, and clients may have reported its use
     /// already. So it first pays for what the period has used beyond its allowance. Returns that amount.
-    fn pay_for_restored_use(&mut self, command: &ChangeMeter, most: u64) -> u64 {
-        let Draft { mut account, meter, .. } = self.draft(command.license, &command.meter);
+    pub(crate) fn pay_for_restored_use(&mut self, license: LicenseId, name: &Arc<str>, most: u64) -> u64 {
+        let Draft { mut account, meter, .. } = self.draft(license, name);
         let allowance = meter
             .and_then(|meter| meter.allowance)
-            .filter(|_| self.unsettled_until().is_some());
+            .filter(|_| self.unsettled_until().is_some() && !self.has_meters_at_site(license));
         let used = &mut account.used;
         let beyond = |amount: u64| allowance.map_or(0, |allowance| amount.saturating_sub(allowance).min(most));
         let reported = beyond(used.of_period);
@@ -137,6 +137,9 @@ impl Ledger {
         validate::reason(reason)?;
         self.meter(command.license, &command.meter)
             .ok_or(not_found(Kind::Meter))?;
+        if self.has_meters_at_site(command.license) {
+            return Err(not_allowed("a site counts this meter; add a top-up instead"));
+        }
         let used = self.draft_now(command.license, &command.meter).0.account.used;
         let most = used.late_overage + used.final_overage + used.of_period + used.charged_of_period;
         if !(1..=most).contains(&by) {

@@ -31,7 +31,8 @@ impl Ledger {
     fn exchange(&mut self, Draft { account, .. }: &mut Draft, top_up: TopUpId, mut rest: u64) {
         let (allowance, source) = (Source::Allowance(account.period_no), Source::TopUp(top_up));
         for _ in 0..HOLDS_MAX {
-            let Some(mut hold) = self.meters.hold_with_allowance(account).filter(|_| rest > 0).cloned() else {
+            let found = (self.spenders_of(account.license)).find_map(|it| self.meters.hold_with_allowance(it, account));
+            let Some(mut hold) = found.filter(|_| rest > 0).cloned() else {
                 return;
             };
             let place = hold.portions.iter().position(|it| it.source == allowance);

@@ -79,7 +79,7 @@ impl Ledger {
         let mut paid = self.settle_portion(draft, portion);
         // Overage is spent last, also that of an earlier period. But a license that has ended has no new allowance.
         if matches!(portion.source, Source::Overage(no) if no < draft.account.period_no)
-            && check_usable(self.catalogue.known_terms(draft.account.license), self.meta.at).is_ok()
+            && check_usable(self.catalogue.known_terms(draft.spender()), self.meta.at).is_ok()
         {
             let free = self.free(draft).into_iter().filter(|it| !it.source.is_overage());
             paid = split_off_first(&mut free.chain(paid).collect(), portion.amount);
@@ -99,6 +99,17 @@ impl Ledger {
         paid
     }
 
+    /// Counts use that another account pays.
+    pub(crate) fn count_unlimited(&mut self, draft: &mut Draft, reported: u64, charged: u64, not_counted: u64) {
+        let [reported, charged] = [reported, charged].map(|amount| Portion {
+            source: Source::Unlimited,
+            amount,
+        });
+        self.count_reported(draft, reported);
+        self.charge(draft, [charged]);
+        add(&mut draft.account.used.not_counted, not_counted);
+    }
+
     /// Counts a held portion that its client has never settled. Returns the charged amount.
     pub(crate) fn charge_held(&mut self, draft: &mut Draft, portion: Portion) -> u64 {
         if portion.source == Source::Unlimited {
@@ -110,7 +121,7 @@ impl Ledger {
     }
 
     /// Counts use against the limit, and never as overage.
-    pub(super) fn charge(&mut self, Draft { account, .. }: &mut Draft, payers: Vec<Portion>) {
+    pub(super) fn charge(&mut self, Draft { account, .. }: &mut Draft, payers: impl IntoIterator<Item = Portion>) {
         for paid in payers {
             add(&mut account.used.charged, paid.amount);
             if paid.source.is_of_period(account.period_no) {

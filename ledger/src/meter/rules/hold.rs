@@ -66,7 +66,7 @@ impl Ledger {
         if is_old && report.end != Some(HoldEnd::Abandon) {
             return self.repeat_report(&hold, report);
         }
-        let mut draft = self.draft(hold.license, &hold.meter);
+        let mut draft = self.draft_to_spend(hold.license, &hold.meter);
         let paid = self.book_total(&mut draft, &mut hold, report);
         let mut refusal = None;
         if let Some(end) = report.end {
@@ -91,8 +91,8 @@ impl Ledger {
         check_amount("amount", spend.amount)?;
         self.settle_sale(spend.license);
         self.check_spender(spend.license, spend.spender, &spend.meter)?;
-        self.check_free(&self.draft_now(spend.license, &spend.meter).0, spend.amount)?;
-        let mut draft = self.draft(spend.license, &spend.meter);
+        self.check_free(&self.draft_to_read(spend.license, &spend.meter), spend.amount)?;
+        let mut draft = self.draft_to_spend(spend.license, &spend.meter);
         let paid = self.book(&mut draft, spend.amount);
         self.exchange_for_allowance(&mut draft, &paid);
         let receipt = self.receipt(&draft, None, None);
@@ -108,8 +108,15 @@ impl Ledger {
     }
 
     pub(crate) fn end_hold(&mut self, id: HoldId, end: HoldEnd) {
+        if let Some(hold) = self.hold(id) {
+            self.end_hold_under(self.counted_under(hold.license), id, end);
+        }
+    }
+
+    /// Ends a hold that the account of this license pays.
+    pub(crate) fn end_hold_under(&mut self, license: LicenseId, id: HoldId, end: HoldEnd) {
         if let Some(mut hold) = self.meters.remove_hold(id).filter(|hold| hold.held() > 0) {
-            let mut draft = self.draft(hold.license, &hold.meter);
+            let mut draft = self.draft(license, &hold.meter).spent_by(hold.license);
             self.empty_hold(&mut draft, &mut hold, end);
             self.store(draft);
         }
@@ -132,7 +139,7 @@ impl Ledger {
     /// Answers a report that is not newer than the last one, and changes nothing. Only a repetition of the last report
     /// succeeds, and only if its ceiling was granted.
     fn repeat_report(&self, hold: &Hold, report: &Report) -> Result<Outcome, Rejection> {
-        let (draft, _) = self.draft_now(hold.license, &hold.meter);
+        let draft = self.draft_to_read(hold.license, &hold.meter);
         if (report.sequence, report.total, report.end) != (hold.sequence, hold.total, None) {
             return Err(not_allowed(OUT_OF_DATE));
         }
@@ -253,7 +260,7 @@ impl Ledger {
     }
 
     fn silence_max(&self, draft: &Draft) -> Span {
-        let terms = self.catalogue.known_terms(draft.account.license);
+        let terms = self.catalogue.known_terms(draft.spender());
         if terms.trial().is_some() {
             return SILENCE_OF_TRIAL;
         }
@@ -269,7 +276,7 @@ impl Ledger {
         let portions = hold.iter().flat_map(|hold| &hold.portions);
         let own = portions.filter(|portion| !portion.source.is_overage() && portion.source != Source::Unlimited);
         Outcome::Metered(Box::new(Receipt {
-            license: draft.account.license,
+            license: draft.spender(),
             ceiling: hold.map_or(0, Hold::ceiling),
             offline: hold.map_or(0, |hold| hold.offline),
             own: own.map(|portion| portion.amount).sum(),

@@ -19,13 +19,16 @@ pub(crate) struct Draft {
     pub(crate) account: MeterAccount,
     /// The license's terms, with the overage that is not final yet; `None` if its plan lacks the meter.
     pub(crate) meter: Option<Meter>,
-    pub(crate) plan: PlanId,
+    /// `None` only for a granted license that has not started.
+    pub(crate) plan: Option<PlanId>,
     /// Whether the period has reached its end, and continues until the license is renewed.
     pub(crate) is_waiting: bool,
+    /// The pool that spends from this account, and the use before its command.
+    pool: Option<(LicenseId, PeriodUse)>,
 }
 
 impl Draft {
-    fn new(account: MeterAccount, mut meter: Option<Meter>, plan: PlanId) -> Self {
+    pub(crate) fn new(account: MeterAccount, mut meter: Option<Meter>, plan: Option<PlanId>) -> Self {
         if let Some(meter) = meter.as_mut().filter(|meter| meter.overage < AMOUNT_MAX) {
             meter.overage = meter.overage.saturating_sub(account.used.final_overage);
         }
@@ -34,7 +37,19 @@ impl Draft {
             meter,
             plan,
             is_waiting: false,
+            pool: None,
         }
+    }
+
+    /// The license that spends.
+    pub(crate) fn spender(&self) -> LicenseId {
+        self.pool.map_or(self.account.license, |(pool, _)| pool)
+    }
+
+    #[must_use]
+    pub(crate) fn spent_by(self, license: LicenseId) -> Self {
+        let pool = (license != self.account.license).then_some((license, self.account.used));
+        Self { pool, ..self }
     }
 }
 
@@ -44,16 +59,22 @@ pub(crate) type Drafts = (Draft, Option<Draft>);
 
 impl Ledger {
     pub(crate) fn draft_now(&self, license: LicenseId, name: &Arc<str>) -> Drafts {
-        let (at, meter) = (self.meta.at, self.meter(license, name));
+        let (at, mut meter) = (self.meta.at, self.meter(license, name));
+        if self.only_tallies(license) {
+            meter = meter.map(|it| Meter::unlimited(it.period));
+        }
         let stored = self.meters.account(license, name).cloned();
         let mut account = stored.unwrap_or_else(|| MeterAccount::new(license, name, at));
         account.period = meter.map_or(account.period, |meter| meter.period);
         self.follow_allowance(&mut account, meter);
-        let plan = self.catalogue.known_terms(license).plan.id;
+        let plan = self.plan_of_meters(license);
         let (from, until) = self.period_around(license, account.period, account.changed_at);
         account.until = until;
         if account.period_no == 0 {
             (account.period_no, account.from) = (1, from.min(at));
+        }
+        if self.has_meters_at_site(license) {
+            return (Draft::new(account, meter, plan), None);
         }
         // A period without use does not wait, because the next one has no more allowance than is left of it.
         let may_wait = until <= at && (account.used != PeriodUse::default() || !self.supports(Feature::Sales));
@@ -85,11 +106,27 @@ impl Ledger {
         draft
     }
 
+    /// The draft of the account that pays for a license's use.
+    pub(crate) fn draft_to_spend(&mut self, license: LicenseId, name: &Arc<str>) -> Draft {
+        self.draft(self.counted_under(license), name).spent_by(license)
+    }
+
+    /// Like [`Self::draft_to_spend`], only to read.
+    pub(crate) fn draft_to_read(&self, license: LicenseId, name: &Arc<str>) -> Draft {
+        self.draft_now(self.counted_under(license), name).0.spent_by(license)
+    }
+
     /// Stores an account, and announces that it has reached 80 or 100 percent.
     pub(crate) fn store(&mut self, mut draft: Draft) {
         let percent = self.percent_used(&draft);
         if percent > std::mem::replace(&mut draft.account.announced, percent) {
             self.record_meter(&draft, MeterEvent::Reached { percent });
+        }
+        if let Some((pool, before)) = draft.pool {
+            self.tally(pool, &draft.account, before);
+        } else if self.has_meters_at_site(draft.account.license) {
+            // No tick closes the period.
+            draft.account.until = At::MAX;
         }
         self.meters.put_account(draft.account);
     }
@@ -115,6 +152,18 @@ impl Ledger {
         accounts.map(|it| self.draft_now(license, &it.name)).collect()
     }
 
+    /// Like [`Self::update_periods`], after a license has got a calendar from the other side of a grant. A period also ends
+    /// if that calendar has begun another one since.
+    pub(crate) fn follow_calendar(&mut self, license: LicenseId) {
+        let is_overtaken = |(Draft { account, .. }, _): &Drafts| {
+            (self.period_starts_of(license, account.period)).any(|start| account.from < start && start <= self.meta.at)
+        };
+        let mut ended = self.drafts_now(license);
+        ended.retain(|it| is_overtaken(it) && !self.has_meters_at_site(license));
+        self.restart_periods(ended);
+        self.update_periods(license);
+    }
+
     /// Closes these periods now, and opens the next ones with the license's present terms.
     pub(crate) fn restart_periods(&mut self, periods: Vec<Drafts>) {
         for (mut open, earlier) in periods {
@@ -138,22 +187,35 @@ impl Ledger {
     }
 
     fn record_closing(&mut self, ended: &Draft) {
-        let (Draft { account, .. }, plan) = (ended, ended.plan);
+        if self.granted.meters.contains(ended.account.license) {
+            self.keep_closed(ended);
+        } else {
+            self.record_period(ended, None);
+        }
+    }
+
+    pub(crate) fn record_period(&mut self, ended: &Draft, complete_at_site: Option<bool>) {
+        let license = self.catalogue.known_terms(ended.account.license).license;
+        let plan = ended.plan.unwrap_or(license.plan);
         let event = if self.supports(Feature::Past) {
-            let customer = self
-                .license(account.license)
-                .expect("licenses are never removed")
-                .customer;
-            let period = account.period;
-            MeterEvent::PeriodClosedWith(ClosedWith { customer, plan, period })
+            MeterEvent::PeriodClosedWith(ClosedWith {
+                customer: license.customer,
+                plan,
+                period: ended.account.period,
+                complete_at_site,
+            })
         } else {
             MeterEvent::PeriodClosed { plan }
         };
         self.record_meter(ended, event);
     }
 
+    /// Records an event for the license that spends. A granted license has no records at its site.
     pub(crate) fn record_meter(&mut self, draft: &Draft, event: MeterEvent) {
-        let (license, balance) = (draft.account.license, Box::new(self.balance_of(draft)));
+        let (license, balance) = (draft.spender(), Box::new(self.balance_of(draft)));
+        if self.granted.meters.contains(license) {
+            return;
+        }
         self.record(
             Actor::System,
             AuditEvent::Meter {
@@ -201,13 +263,13 @@ impl Ledger {
 
 impl MeterAccount {
     /// What holds have of the earlier allowance stays good, and takes nothing from the new one.
-    fn begin_period(&mut self) {
+    pub(crate) fn begin_period(&mut self) {
         self.period_no += 1;
         (self.used, self.held_of_period, self.announced) = (PeriodUse::default(), 0, 0);
     }
 
     /// An account whose first period is not open yet.
-    fn new(license: LicenseId, name: &Arc<str>, at: At) -> Self {
+    pub(crate) fn new(license: LicenseId, name: &Arc<str>, at: At) -> Self {
         Self {
             license,
             id: MeterId::of(name),

@@ -5,27 +5,32 @@ use std::sync::Arc;
 
 use crate::id::{HoldId, HolderKey, LicenseId, MeterId, TopUpId};
 use crate::ledger::Ledger;
-use crate::meter::{Balance, ClosedWith, Hold, Meter, MeterAccount, MeterEvent, Period, TopUp};
+use crate::meter::{Balance, ClosedWith, Hold, Meter, MeterAccount, MeterEvent, Meters, Period, TopUp};
 use crate::time::{At, Span};
 
 impl Ledger {
     /// The meters of a license in name order, as they apply to it.
     pub fn meters_of(&self, license: LicenseId) -> impl Iterator<Item = (&Arc<str>, Meter)> {
-        let plan = self.license(license).map(|row| self.plan_settings(row.plan));
-        let names = plan.into_iter().flat_map(|settings| settings.meters.keys());
+        let names = self.terms_of_meters(license).into_iter().flat_map(Meters::keys);
         names.filter_map(move |name| Some((name, self.meter(license, name)?)))
     }
 
     /// The balance of a meter that the license has.
     pub fn balance(&self, license: LicenseId, meter: &Arc<str>) -> Option<Balance> {
         self.meter(license, meter)?;
-        Some(self.balance_of(&self.draft_now(license, meter).0))
+        Some(self.balance_of(&self.draft_to_read(license, meter)))
+    }
+
+    /// What a license has used in the open period. For a pool, that is its own part of the [balance](Self::balance).
+    pub fn own_use(&self, license: LicenseId, meter: &Arc<str>) -> u64 {
+        let account = self.license(license).map(|_| self.draft_now(license, meter).0.account);
+        account.map_or(0, |it| it.count().used)
     }
 
     /// Whether a meter gets its next allowance only if the license is renewed.
     pub fn awaits_renewal(&self, license: LicenseId, meter: &Arc<str>) -> bool {
         self.meter(license, meter).is_some_and(|terms| {
-            let (draft, _) = self.draft_now(license, meter);
+            let draft = self.draft_to_read(license, meter);
             let (reset, end) = (draft.account.until, self.catalogue.license_end(license));
             let ends_first = reset < At::MAX && end.is_some_and(|end| end <= reset);
             ends_first || self.waits_until(license, terms, reset).is_some()
@@ -56,6 +61,7 @@ impl Ledger {
                     length if length <= Span::from_days(62) => Period::Month,
                     _ => Period::Year,
                 },
+                complete_at_site: None,
             }),
             MeterEvent::Reached { .. } | MeterEvent::HoldCharged { .. } => None,
         }

@@ -3,7 +3,7 @@
 use crate::catalogue::{PlanSettings, PlanTerms};
 use crate::id::{LicenseId, PlanId};
 use crate::ledger::Ledger;
-use crate::meter::{AMOUNT_MAX, Agreement, METER_NAME_FORM, METERS_MAX, Meter};
+use crate::meter::{AMOUNT_MAX, Agreement, METER_NAME_FORM, METERS_MAX, Meter, Meters};
 use crate::outcome::Rejection;
 use crate::sharing::is_simple_name;
 use crate::validate::{SEATS_MAX, invalid};
@@ -65,13 +65,22 @@ impl PlanSettings {
 }
 
 impl Ledger {
-    /// A meter as it applies to a license: its allowance is that of the whole license.
+    /// A meter as it applies to a license: its allowance is that of the whole license, or for a pool of the granted license.
     pub fn meter(&self, license: LicenseId, name: &str) -> Option<Meter> {
-        let terms = self.catalogue.terms(license)?;
-        let meter = *terms.settings.meters.get(name)?;
-        let allowance = match self.agreement(license, name, terms.plan.id) {
-            Some(agreement) => agreement.allowance_for(&meter, terms.seats()),
-            None => meter.allowance_for(terms.seats()),
+        let (meter, allowance) = if let Some(granted) = self.granted_meters(license) {
+            let meter = *self.terms_of_meters(license)?.get(name)?;
+            let seats = granted
+                .plan
+                .and_then(|plan| self.plan(plan))
+                .map_or(0, |plan| plan.terms.seats);
+            (meter, meter.allowance_for(seats))
+        } else {
+            let terms = self.catalogue.terms(license)?;
+            let meter = *terms.settings.meters.get(name)?;
+            match self.agreement(license, name, terms.plan.id) {
+                Some(agreement) => (meter, agreement.allowance_for(&meter, terms.seats())),
+                None => (meter, meter.allowance_for(terms.seats())),
+            }
         };
         if allowance.is_none() {
             return Some(Meter::unlimited(meter.period));
@@ -81,6 +90,17 @@ impl Ledger {
             per_seat: false,
             ..meter
         })
+    }
+
+    /// The plan of a license, which at a site can also be a granted one.
+    pub(crate) fn plan_of_meters(&self, license: LicenseId) -> Option<PlanId> {
+        let own = self.license(license).map(|it| it.plan);
+        own.or_else(|| self.granted.meters.get(license)?.plan)
+    }
+
+    pub(crate) fn terms_of_meters(&self, license: LicenseId) -> Option<&Meters> {
+        let last = self.granted.meters.get(license).and_then(|it| it.last_terms.as_ref());
+        last.or_else(|| Some(&self.plan_settings(self.plan_of_meters(license)?).meters))
     }
 
     /// The own allowance that a license has with this plan.

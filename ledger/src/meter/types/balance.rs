@@ -55,6 +55,8 @@ pub struct ClosedWith {
     pub plan: PlanId,
     /// The kind of period.
     pub period: Period,
+    /// If a site has counted the period: whether it is complete, which it is not if a restore there has lost a part.
+    pub complete_at_site: Option<bool>,
 }
 
 impl MeterEvent {

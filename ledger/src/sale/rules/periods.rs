@@ -16,7 +16,8 @@ pub(super) struct OpenPeriods {
 impl Ledger {
     pub(super) fn periods_before(&self, change: &Change) -> OpenPeriods {
         let (old, new) = (&change.before.periods.starts, &change.after.periods.starts);
-        if old == new && change.before.paid_time() == change.after.paid_time() {
+        let is_same = old == new && change.before.paid_time() == change.after.paid_time();
+        if is_same || self.has_meters_at_site(change.license.id) {
             return OpenPeriods::default();
         }
         let origin = self.origin_of(&change.license);

@@ -3,6 +3,7 @@
 use crate::actor::Actor;
 use crate::catalogue::UpdateLicense;
 use crate::command::Command;
+use crate::document::DocumentKey;
 use crate::id::{LicenseId, PlanId, TopUpId};
 use crate::ledger::Ledger;
 use crate::meter::MeterChange;
@@ -107,7 +108,8 @@ impl Ledger {
         copy.sales
             .free
             .extend(self.sales.free_of(owner).map(|(end, it)| (owner, end, it)));
-        if let Some(marker) = self.documents.get(at_site_key(id)) {
+        let markers = [at_site_key(id), DocumentKey::of_meters_at_site(id)];
+        for marker in markers.into_iter().filter_map(|key| self.documents.get(key)) {
             copy.documents.put(marker.clone());
         }
         if let Some(row) = self.last_change(id) {

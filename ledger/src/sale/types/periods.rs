@@ -178,7 +178,7 @@ pub(crate) fn around(mut starts: impl Iterator<Item = At> + Clone, period: Perio
 }
 
 /// How long a license is paid, and how long it works.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PaidTime {
     pub paid_until: At,
     /// The end of the grace, the given days and the late period.

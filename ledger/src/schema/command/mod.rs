@@ -38,7 +38,7 @@ use crate::people::{
 use crate::sale::StateLicense;
 use crate::seat::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith};
 use crate::sharing::{ChangeUnits, PutRules, Rules};
-use crate::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits, PutGrant};
+use crate::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits, PutGrant, PutGrantPart, SiteUse};
 use crate::time::At;
 use crate::version::ClusterVersion;
 
@@ -418,4 +418,8 @@ pub enum Command {
         /// The version that the caller read; the command is rejected if it has changed.
         if_version: Option<u32>,
     },
+    /// Install a part of a grant, with the state of its meters.
+    PutGrantPart(Box<PutGrantPart>),
+    /// Take what a site has counted of one meter.
+    ImportUse(Box<SiteUse>),
 }

@@ -23,6 +23,7 @@ impl Command {
             Self::InstallGrantWith(with) => vec![Self::InstallGrant(with.grant.clone())],
             Self::InstallGrantWithUnits(with) => vec![Self::InstallGrant(with.grant.grant.clone())],
             Self::PutGrant(put) => vec![Self::InstallGrant(put.without_settings())],
+            Self::PutGrantPart(put) => vec![Self::InstallGrant(put.grant.without_settings())],
             Self::RenewLicense {
                 license, expires_at, ..
             } => vec![Self::ExtendLicense {

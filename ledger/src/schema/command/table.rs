@@ -64,7 +64,6 @@ impl AtSite {
 }
 
 const SET_BY_GRANT: AtSite = AtSite::Refused(AtSite::SET_BY_GRANT);
-const NO_METER_CHANGE: AtSite = AtSite::Refused("the meters of a site are unlimited, and only its grant changes them");
 const NO_MOVE: AtSite = AtSite::Refused("a pool of a site cannot move to another customer; create a new pool instead");
 
 /// What a command may add to the memory of the nodes. `Ledger::weigh` turns it into bytes.
@@ -237,10 +236,12 @@ impl Command {
             Self::OpenHold(it) => ("open_hold", Meters, Seat(it.license), Allowed, Adds::Rows, Quiet),
             Self::Report(_) => ("report_use", Meters, Nothing, Allowed, Adds::Needed, Quiet),
             Self::Spend(it) => ("spend", Meters, Seat(it.license), Allowed, Adds::Nothing, Quiet),
-            Self::ChangeMeter(it) => (it.change.name(), Meters, License(it.license), NO_METER_CHANGE, Adds::Needed, Effects),
+            Self::ChangeMeter(it) => (it.change.name(), Meters, License(it.license), WithinGrant, Adds::Needed, Effects),
 
             Self::StateLicense(it) => ("state_license", Sales, License(it.license.license.id()), Allowed, it.license.license.adds(), Effects),
             Self::UndoChange { license, .. } => ("undo_change", Sales, License(*license), Allowed, Adds::Nothing, Effects),
+            Self::PutGrantPart(it) => ("install_grant_part", WholeSites, Grant(it.grant.serial), Allowed, Adds::Needed, Parts),
+            Self::ImportUse(it) => ("import_use", WholeSites, License(it.license), SET_BY_GRANT, Adds::Needed, Effects),
         }
     }
 }

@@ -67,6 +67,10 @@ macro_rules! tables {
             53 "statements" Statements since V6: sale::StatementsOfLicense(license: LicenseId) in sales.statements;
             54 "last_changes" LastChanges since V6: sale::LastChange(license: LicenseId) in sales.last_changes;
             55 "moves" Moves since V6: catalogue::Move(license: LicenseId) in catalogue.moves;
+            56 "grant_part" GrantPart since V6: site::GrantPart in granted.part;
+            57 "granted_meters" GrantedMeters since V6: site::GrantedMeters(license: LicenseId) in granted.meters;
+            58 "site_periods" SitePeriods since V6: site::SitePeriods(license: LicenseId, id: MeterId) in granted.periods;
+            59 "pool_days" PoolDays since V6: site::PoolDay(pool: LicenseId, day: Hour) in granted.days;
         }
     };
 }

@@ -10,7 +10,7 @@ use crate::outcome::Outcome;
 use crate::seat::EndCause;
 use crate::seat::invariants::seats::seats_now;
 use crate::sharing::invariants::holdings::is_beyond_granted_units;
-use crate::site::invariants::{ends_beyond_grant, holders};
+use crate::site::invariants::{ends_beyond_grant, is_full};
 
 /// NeverOversold: no seat is granted when the license's seats in use have reached its seats plus overage, and seats are
 /// granted one at a time. At a site, the same holds for all pools of an allotment together.
@@ -87,7 +87,7 @@ pub(crate) fn never_expired_early(step: Step<'_>) -> Verdict {
                 let allotment = step.after.site().and_then(|site| site.allotment_of(session.license));
                 let has_seat = activation.is_some_and(|row| !is_beyond_seats(step.after, row))
                     && is_usable(step.after, session.license);
-                allotment.is_none_or(|full| !has_seat && full.sum(|pool| holders(step.after, pool)) == full.limit)
+                allotment.is_none_or(|it| !has_seat && is_full(step.after, it))
                     || is_beyond_granted_units(step, session.license, *no)
             }
             (Some(EndCause::Replaced), command) => {

@@ -7,13 +7,13 @@ use std::sync::Arc;
 use crate::actor::Actor;
 use crate::catalogue::{LicenseSetting, LicenseStatus, ResolvedLicense};
 use crate::command::{AtSite, Command};
-use crate::id::{LicenseId, PlanId};
+use crate::id::{LicenseId, PlanId, SessionNo};
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::reject::not_allowed;
 use crate::seat::EndCause;
 use crate::sharing::state::tallies::{Bucket, Tallies};
-use crate::sharing::{ChangeUnits, Counter, Tenure, UnitChange};
+use crate::sharing::{ChangeUnits, Counter, Holding, Tenure, UnitChange};
 use crate::site::{Allotment, NOT_GRANTED};
 use crate::version::Feature;
 
@@ -159,31 +159,26 @@ impl Ledger {
         })));
     }
 
-    /// Ends the sessions and offline apps whose units exceed the grant. Loans are kept first, then the oldest sessions.
-    /// An offline app must fit too, because a new session can take over its units.
+    /// Ends the sessions and offline apps whose units exceed the grant. Loans are kept first, then the sessions
+    /// within their pool's amounts, the oldest first. An offline app must fit too, because a new session can take over
+    /// its units.
     pub(crate) fn end_units_beyond(&mut self, allotment: &Allotment) {
         let holdings = allotment.pools.iter().flat_map(|pool| self.holdings_of(*pool));
         let mut holdings: Vec<_> = holdings.collect();
-        holdings.sort_by_key(|it| (it.tenure != Tenure::Loan, it.tenure != Tenure::Session, it.session));
-        let (mut staying, mut beyond) = (BTreeMap::<LicenseId, Tallies>::new(), Vec::new());
-        for holding in holdings {
-            let charges = || holding.demand.unit_charges();
-            let tallies = staying.entry(holding.license).or_default();
-            charges().for_each(|charge| tallies.add(holding.holder, charge));
-            let exceeds = |counter: &Counter| {
-                let used: u64 = staying
-                    .values()
-                    .map(|it| it.used(&Bucket::Total(counter.clone())))
-                    .sum();
-                used > self.granted(allotment.plan, counter.name()).into()
-            };
-            if charges().any(|charge| exceeds(&charge.counter)) {
-                let tallies = staying.entry(holding.license).or_default();
-                charges().for_each(|charge| tallies.remove(holding.holder, charge));
-                beyond.push(holding.session);
-            }
+        let turn = |it: &Holding| (it.tenure != Tenure::Loan, it.tenure != Tenure::Session);
+        holdings.sort_by_key(|it| (turn(it), it.session));
+        if self.supports(Feature::WholeSites) {
+            let above_share = beyond(&holdings, |pools, pool, counter| {
+                used(&pools[&pool], counter) > self.amount(pool, counter).into()
+            });
+            let above_share = BTreeSet::from_iter(above_share);
+            holdings.sort_by_key(|it| (turn(it), above_share.contains(&it.session)));
         }
-        for no in beyond {
+        let above_grant = beyond(&holdings, |pools, _, counter| {
+            pools.values().map(|it| used(it, counter)).sum::<u64>()
+                > self.granted(allotment.plan, counter.name()).into()
+        });
+        for no in above_grant {
             self.end_offline_app_holding(no);
             self.end_session(
                 Actor::System,
@@ -211,4 +206,27 @@ impl Ledger {
     fn pooled_beside(&self, allotment: &Allotment, own: LicenseId, unit: &Arc<str>) -> u32 {
         allotment.sum(|pool| if pool == own { 0 } else { self.pooled_units(pool, unit) })
     }
+}
+
+fn used(tallies: &Tallies, counter: &Counter) -> u64 {
+    tallies.used(&Bucket::Total(counter.clone()))
+}
+
+/// Takes the holdings in order, and returns those with which a unit `exceeds` its limit.
+fn beyond(
+    holdings: &[&Holding],
+    exceeds: impl Fn(&BTreeMap<LicenseId, Tallies>, LicenseId, &Counter) -> bool,
+) -> Vec<SessionNo> {
+    let (mut staying, mut beyond) = (BTreeMap::<LicenseId, Tallies>::new(), Vec::new());
+    for holding in holdings {
+        let charges = || holding.demand.unit_charges();
+        let tallies = staying.entry(holding.license).or_default();
+        charges().for_each(|charge| tallies.add(holding.holder, charge));
+        if charges().any(|charge| exceeds(&staying, holding.license, &charge.counter)) {
+            let tallies = staying.entry(holding.license).or_default();
+            charges().for_each(|charge| tallies.remove(holding.holder, charge));
+            beyond.push(holding.session);
+        }
+    }
+    beyond
 }

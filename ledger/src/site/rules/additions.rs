@@ -54,6 +54,7 @@ impl Ledger {
         let Some((ended, row)) = next.zip(row) else { return };
         // Remove the site's row temporarily, so that the grant does not reject the changes below.
         let Some(mut site) = self.site.remove(()) else { return };
+        let former_overage = self.overage_of(&site.allotments);
         ended.has_ended = true;
         for (name, unit) in settings.units.iter_mut().flat_map(|terms| &mut terms.units) {
             unit.amount -= ended.units.get(name).copied().unwrap_or(0);
@@ -69,11 +70,12 @@ impl Ledger {
         );
         for allotment in site.allotments.iter_mut().filter(|it| it.plan == plan) {
             allotment.limit -= seats;
-            self.shrink_pools(allotment);
+            let room = self.room_in(allotment, &former_overage);
+            self.shrink_pools(&allotment.pools, room.for_pools);
             self.shrink_pool_units(allotment);
             if is_purchase {
                 self.end_units_beyond(allotment);
-                self.end_seats_beyond(allotment.limit, &allotment.pools);
+                self.end_seats_beyond(room.for_sessions, &allotment.pools);
             }
         }
         self.site.put(site);
@@ -111,7 +113,7 @@ impl Ledger {
             self.put_plan_settings(allotment.plan, settings);
             self.set_granted_terms(row, terms);
             // Pools without their own amount have grown with the plan, so together they may exceed the grant.
-            self.shrink_pools(allotment);
+            self.shrink_pools(&allotment.pools, allotment.limit);
             self.shrink_pool_units(allotment);
         }
         self.site.put(site);

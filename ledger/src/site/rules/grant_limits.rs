@@ -4,9 +4,10 @@ use crate::catalogue::{CreateLicense, Entitlements, LicenseStatus, SeatLimit, Up
 use crate::command::{AtSite, Command};
 use crate::id::{LicenseId, PlanId};
 use crate::ledger::Ledger;
+use crate::meter::MeterChange;
 use crate::outcome::Rejection;
 use crate::reject::not_allowed;
-use crate::site::{Allotment, POOLS_MAX, Site};
+use crate::site::{Allotment, GrantPart, POOLS_MAX, Site};
 use crate::time::At;
 use crate::version::Feature;
 
@@ -18,6 +19,11 @@ impl Ledger {
     /// The installed grant, if this cluster is a site.
     pub fn site(&self) -> Option<&Site> {
         self.site.get(())
+    }
+
+    /// The installed part of the grant.
+    pub fn grant_part(&self) -> GrantPart {
+        self.granted.part.get(()).copied().unwrap_or_default()
     }
 
     /// The seats that a pool takes from its allotment. Named seats count until they are unassigned.
@@ -63,6 +69,13 @@ impl Ledger {
                 self.check_pool_seats(covering(extra.license)?, extra.license, own, extra.seats)
             }
             Command::ReinstateLicense { license } => covering(*license).map(drop),
+            Command::ChangeMeter(_) if !self.supports(Feature::WholeSites) => Err(not_allowed(
+                "the meters of a site are unlimited, and only its grant changes them",
+            )),
+            Command::ChangeMeter(it) => require(
+                matches!(it.change, MeterChange::ReleaseHold(_)),
+                "the grant sets the allowances and top-ups of a site; ask the vendor for a top-up and a new grant",
+            ),
             _ => Err(not_allowed(AtSite::SET_BY_GRANT)),
         }
     }

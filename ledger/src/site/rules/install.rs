@@ -20,8 +20,10 @@ use crate::ledger::Ledger;
 use crate::outcome::{Outcome, Rejection};
 use crate::reject::not_allowed;
 use crate::sale::{Cause, StateLicense, Statement};
-use crate::seat::EndCause;
-use crate::site::{Allotment, GrantedAddition, GrantedLicense, GrantedTerms, NOT_GRANTED, Named, PutGrant, Site};
+use crate::site::{
+    Allotment, CarriedMeters, GrantPart, GrantedAddition, GrantedLicense, GrantedTerms, NOT_GRANTED, Named, PutGrant,
+    Site,
+};
 use crate::time::At;
 use crate::validate;
 use crate::version::Feature;
@@ -49,8 +51,9 @@ impl GrantedTerms {
 }
 
 impl GrantedLicense {
-    /// Rejects settings that a site could not install, apart from the units.
-    pub fn validate_settings(&self) -> Result<(), Rejection> {
+    /// Rejects settings that a site could not install, apart from the units. A limited meter needs the license's
+    /// [`CarriedMeters`].
+    pub fn validate_settings(&self, carries_meters: bool) -> Result<(), Rejection> {
         let settings = &self.settings;
         validate::optional(settings.updates_until.as_ref(), |until| {
             validate::date("updates_until", *until)
@@ -61,7 +64,7 @@ impl GrantedLicense {
         {
             return Err(not_allowed("trials and endless permits cannot be granted to a site"));
         }
-        if settings.meters.values().any(|meter| meter.allowance.is_some()) {
+        if !carries_meters && settings.meters.values().any(|meter| meter.allowance.is_some()) {
             return Err(not_allowed("only unlimited meters can be granted to a site"));
         }
         if settings.additions.len() > GrantedAddition::MAX {
@@ -76,17 +79,43 @@ impl GrantedLicense {
 
 impl Ledger {
     pub(crate) fn install_grant(&mut self, grant: &PutGrant) -> Result<Outcome, Rejection> {
-        self.check_installable(grant)?;
+        self.install_part(grant, GrantPart::default(), &[])
+    }
+
+    pub(crate) fn install_part(
+        &mut self,
+        grant: &PutGrant,
+        part: GrantPart,
+        meters: &[CarriedMeters],
+    ) -> Result<Outcome, Rejection> {
+        self.check_installable(grant, part)?;
+        meters.iter().try_for_each(|it| self.check_carried(it))?;
         for granted in &grant.licenses {
-            granted.validate_settings()?;
+            let id = granted.terms.id;
+            granted.validate_settings(self.granted.meters.contains(id) || meters.iter().any(|it| it.license == id))?;
             self.check_granted_kind(&granted.terms, granted.settings.activation.as_ref())?;
             validate::optional(granted.settings.units.as_ref(), |units| {
                 units.validate(self.unit_limits())
             })?;
             granted.settings.check_units_are_floating()?;
         }
-        // Nothing may be rejected from here on. The site's row is removed, so that the old grant does not restrict the
-        // changes.
+        // Nothing may be rejected from here on.
+        self.take_calendars(meters);
+        let former = self.former_meters();
+        self.fit_into(grant);
+        self.link_meters(&former);
+        meters.iter().for_each(|it| self.take_carried(it));
+        if part == GrantPart::default() {
+            self.granted.part.remove(());
+        } else {
+            self.granted.part.put(part);
+        }
+        Ok(Outcome::Changed { version: grant.serial })
+    }
+
+    fn fit_into(&mut self, grant: &PutGrant) {
+        let former_overage = self.site().map_or_default(|site| self.overage_of(&site.allotments));
+        // The site's row is removed, so that the old grant does not restrict the changes.
         let (old, former_plans) = (self.site.remove(()), FormerPlans::of(self));
         let granted: Vec<_> = grant
             .licenses
@@ -124,12 +153,13 @@ impl Ledger {
         }
         for (allotment, granted) in allotments.iter().zip(&granted) {
             self.keep_merged_seats(allotment, &former_plans);
-            self.shrink_pools(allotment);
+            let room = self.room_in(allotment, &former_overage);
+            self.shrink_pools(&allotment.pools, room.for_pools);
             self.put_plan_settings(allotment.plan, granted.settings.clone());
             self.keep_merged_units(allotment, &former_plans);
             // Fit the units first, because the sessions that this ends also free seats.
             self.fit_units(allotment);
-            self.end_seats_beyond(allotment.limit, &allotment.pools);
+            self.end_seats_beyond(room.for_sessions, &allotment.pools);
         }
         self.touch_queues(None);
         let pools: Vec<_> = allotments.iter().flat_map(|it| &it.pools).copied().collect();
@@ -141,11 +171,11 @@ impl Ledger {
         for pool in pools {
             self.free_with_permits(pool);
         }
-        Ok(Outcome::Changed { version: grant.serial })
     }
 
-    fn check_installable(&self, grant: &PutGrant) -> Result<(), Rejection> {
-        if let Some(site) = self.site().filter(|site| site.serial >= grant.serial) {
+    fn check_installable(&self, grant: &PutGrant, part: GrantPart) -> Result<(), Rejection> {
+        let is_as_new = |site: &&Site| (site.serial, self.grant_part().from) >= (grant.serial, part.from);
+        if let Some(site) = self.site().filter(is_as_new) {
             return Err(not_allowed(&format!(
                 "the grant has serial {}, but serial {} is installed; only a newer grant can replace it",
                 grant.serial, site.serial
@@ -365,64 +395,6 @@ impl Ledger {
             self.sessions.move_license_end(license, expires_at);
             self.change_license(License { expires_at, ..pool });
             self.record_for_grant(Command::ExtendLicense { license, expires_at });
-        }
-    }
-
-    /// Reduces the pools if they have more seats than the allotment: first their extra seats, then all in proportion.
-    pub(super) fn shrink_pools(&mut self, allotment: &Allotment) {
-        let reductions = |ledger: &Self| {
-            let seats_of = |pool: &LicenseId| (*pool, ledger.catalogue.known_terms(*pool).seats());
-            let stands = |pool: &&LicenseId| !ledger.license(**pool).is_some_and(is_revoked);
-            let pools = allotment.pools.iter().filter(stands).map(seats_of).collect();
-            Allotment::reduced_shares(pools, allotment.limit)
-        };
-        let extras = allotment.pools.iter().filter_map(|pool| self.extra_seats(*pool));
-        for (_, license) in extras.map(|it| (it.until, it.license)).collect::<BTreeSet<_>>() {
-            if !reductions(self).is_empty() {
-                self.run_for_grant(&Command::EndExtraSeats { license });
-            }
-        }
-        for (pool, share) in reductions(self) {
-            self.run_for_grant(&Command::UpdateLicense(UpdateLicense {
-                seats: Some(Some(share)),
-                ..UpdateLicense::unchanged(pool, None)
-            }));
-        }
-    }
-
-    /// Ends the sessions of all holders except the `limit` oldest. Otherwise heartbeats would keep the excess seats
-    /// forever. Loans are kept first, because their machines cannot be stopped, and so are the activations that keep
-    /// their seats. The other sessions of a revoked pool come last, because their next heartbeat ends them anyway.
-    pub(super) fn end_seats_beyond(&mut self, limit: u32, pools: &BTreeSet<LicenseId>) {
-        let within_seats = |pool: &LicenseId| {
-            let terms = self.catalogue.known_terms(*pool);
-            let seats = if is_revoked(terms.license) { 0 } else { terms.limit() };
-            self.activations.of(*pool, None).take(seats as usize)
-        };
-        let activated: BTreeSet<_> = pools.iter().flat_map(within_seats).map(|row| row.no.holder()).collect();
-        let sessions = pools.iter().flat_map(|pool| self.sessions_of(*pool, None));
-        let sessions: BTreeSet<_> = sessions
-            .map(|session| {
-                let can_stop = self.loan(session.no).is_none() && !activated.contains(&session.holder);
-                let is_ending =
-                    self.supports(Feature::SeatsInTurn) && self.license(session.license).is_some_and(is_revoked);
-                let seat = (session.license, session.holder);
-                ((can_stop, can_stop && is_ending), session.no, seat)
-            })
-            .collect();
-        let mut staying = BTreeSet::new();
-        for (_, no, seat) in sessions {
-            if staying.len() < limit as usize {
-                staying.insert(seat);
-            } else if !staying.contains(&seat) {
-                self.end_session(
-                    Actor::System,
-                    no,
-                    EndCause::Revoked {
-                        reason: NOT_GRANTED.into(),
-                    },
-                );
-            }
         }
     }
 }

@@ -9,6 +9,7 @@ use crate::activation::ActivationTerms;
 use crate::catalogue::{PlanSettings, PlanTerms};
 use crate::id::{LicenseId, PlanId, ProductId};
 use crate::sharing::UnitTerms;
+use crate::site::{CarriedMeters, GrantPart};
 use crate::time::At;
 use crate::version::Feature;
 
@@ -34,6 +35,16 @@ impl PutGrant {
             licenses: self.licenses.iter().map(|license| license.terms.clone()).collect(),
         }
     }
+}
+
+/// Install one part of a verified grant, with the state of its meters.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PutGrantPart {
+    /// Its serial and the part's start must be higher than those that are installed.
+    pub grant: PutGrant,
+    pub part: GrantPart,
+    /// The meters of all parts. They are left out if an earlier part is installed.
+    pub meters: Vec<CarriedMeters>,
 }
 
 /// A license in a grant.

@@ -36,6 +36,16 @@ pub struct Site {
     pub allotments: Vec<Allotment>,
 }
 
+/// The installed part of the grant. A grant has a further part for each date on which one of its licenses starts, and
+/// the server installs that part then. There is at most one row.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GrantPart {
+    /// The part's start; zero for the first part.
+    pub from: At,
+    /// The start of the next part.
+    pub next: Option<At>,
+}
+
 /// A license of the grant.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Allotment {

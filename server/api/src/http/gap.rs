@@ -3,7 +3,7 @@
 use ledger::Ledger;
 use ledger::cluster::UNSETTLED_FOR;
 use ledger::id::{LicenseId, Seq};
-use ledger::meter::{Balance, Period};
+use ledger::meter::{Balance, ClosedWith, Period};
 use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -49,8 +49,8 @@ pub struct PeriodIdentity {
 
 impl PeriodIdentity {
     /// The identity of the period that the command `by` has closed. Never change the id's form: receivers store it.
-    pub fn of(ledger: &Ledger, license: LicenseId, period: Period, balance: &Balance, by: Seq) -> Self {
-        let kind = match period {
+    pub fn of(ledger: &Ledger, license: LicenseId, with: ClosedWith, balance: &Balance, by: Seq) -> Self {
+        let kind = match with.period {
             Period::Day => "day",
             Period::Month => "month",
             Period::Year => "year",
@@ -66,7 +66,7 @@ impl PeriodIdentity {
         let pass = if pass > 0 { format!("/{pass}") } else { String::new() };
         Self {
             id: format!("{license}/{}/{kind}/{from}{pass}", balance.meter),
-            complete: Gap::within(ledger, Some(from), until).is_empty(),
+            complete: (with.complete_at_site).unwrap_or_else(|| Gap::within(ledger, Some(from), until).is_empty()),
             // A payment or a change that is repeated on the first day closes its period again, with a later end.
             may_be_invoiced: earlier
                 .any(|it| balance.from < it.began_at && balance.until <= Some(it.began_at.after(UNSETTLED_FOR))),

@@ -50,7 +50,9 @@ pub fn worded(
             // With the query, the license's page begins with this meter.
             let has_page = kind != LicenseKind::Trial && !ledger.is_redeemable(license);
             let query = has_page.then(|| format!("?meter={}", balance.meter));
-            let more = portal().map(|url| url + &query.unwrap_or_default());
+            // The portal of a site sells nothing.
+            let more = portal().filter(|_| ledger.site().is_none());
+            let more = more.map(|url| url + &query.unwrap_or_default());
             limit_reached(balance, awaits_renewal, &time_zone::of(ledger), more.as_deref())
         }
         Rejection::UpdatesEnded {

@@ -63,7 +63,7 @@ pub(crate) fn has_effect(ledger: &Ledger, id: LicenseId, meter: &str) -> bool {
     let status = ledger.license(id).map(|license| &license.status);
     status.is_some_and(|status| !matches!(status, LicenseStatus::Revoked { .. }))
         && ledger.meter(id, meter).is_some_and(|meter| meter.allowance.is_some())
-        && !ledger.is_at_site(id)
+        && (!ledger.is_at_site(id) || ledger.has_meters_at_site(id))
 }
 
 /// Returns the latest payments that have added a top-up to a license.

@@ -99,7 +99,7 @@ fn notify(ledger: &Ledger, transaction: &mut Transaction, sells_top_ups: SellsTo
     };
     let (license, meter, is_used_up) = (ledger.license(*license)?, &then.meter, *percent == 100);
     let (account, now) = (
-        ledger.meter_account(license.id, meter)?,
+        ledger.meter_account(ledger.counted_under(license.id), meter)?,
         ledger.balance(license.id, meter)?,
     );
     let ends_at = ledger.usable_until(license).unwrap_or(At::MAX);

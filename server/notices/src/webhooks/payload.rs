@@ -215,7 +215,7 @@ impl Occurrence {
             }
             Subject::Period(id, by, balance, event) => {
                 let with = ledger.closed_with(id, &balance, &event)?;
-                let period = PeriodIdentity::of(ledger, id, with.period, &balance, by);
+                let period = PeriodIdentity::of(ledger, id, with, &balance, by);
                 let mut data = license(ledger, id)?;
                 data["customer"] = json!(with.customer.to_string());
                 data["customer_reference"] = json!(ledger.customer(with.customer)?.reference);

@@ -40,6 +40,8 @@ use report::Report;
 pub use body::date;
 pub use query::schemas;
 
+pub use body::with_meters;
+
 #[rustfmt::skip]
 pub fn routes() -> Routes<ReportsApi> {
     Routes::default()

@@ -22,7 +22,8 @@ use super::report::Report;
 use super::shared::of_license;
 use crate::state::ReportsApi;
 
-/// Show the sessions, seat-hours and unit-hours of a month for all pools of a site, by user, project or group.
+/// Show the sessions, seat-hours and unit-hours of a month for all pools of a site, by user, project or group, and
+/// what each pool has used of the meters.
 #[utoipa::path(
     get, path = "/grant/chargeback", tag = "sites", params(SiteChargebackQuery),
     responses((status = 200, description = "A row for each pool and name, in order.",
@@ -54,6 +55,7 @@ pub(super) async fn get_site_chargeback(
         let (asker, period) = ((&caller, Arc::clone(&turn)), (Some(from), Some(to)));
         let (about, accounts) = of_license(&api, asker, license, period, &[by.into()], make).await?;
         all.add_sessions(&pool, about, accounts);
+        api.cluster().ledger(|ledger| all.add_meters(ledger, pool, (from, to)));
     }
     Ok(Report::of(query.format, all))
 }

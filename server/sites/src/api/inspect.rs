@@ -113,14 +113,12 @@ async fn grant(api: &Api, file: &str) -> Result<InspectedFile, ApiError> {
         .map(|serial| format!("serial {serial} is installed; only a newer grant can replace it"));
     let preview = match why_not_own(api, &claims).await?.or(outdated) {
         Some(problem) => Err(problem),
-        None => match install(api, &claims, file) {
+        None => match install(api, &claims, file, now) {
             Ok(command) => dry_run::preview(api, command, now).await?,
             Err(error) => Err(error.detail().to_owned()),
         },
     };
-    let old = api
-        .cluster()
-        .ledger(|ledger| ledger.site().map(|site| site.file.clone()));
+    let old = (api.cluster()).ledger(|ledger| ledger.site().map(|site| site.file.clone()));
     let (changes, problem) = match preview {
         Ok(of_pools) => {
             let mut changes = changes::between(old.as_deref(), file, now);

@@ -4,7 +4,6 @@ use axum::Json as Answer;
 use axum::extract::State;
 use ledger::Ledger;
 use ledger::command::Command;
-use ledger::site::PutGrant;
 use ledger::time::At;
 use serde::Serialize;
 use trust::{GrantClaims, SiteFileError, VerifyError};
@@ -21,8 +20,9 @@ use super::dates;
 use super::file::{SiteFile, impossible, invalid};
 use super::pools::{Pool, changes, overbooked, pools, uncovered_pools};
 use super::usage::REPORT_BYTES_MAX;
+use crate::meters::{self, SiteMeter};
 use crate::view::SiteGrant;
-use crate::{expiry, request, spare_seats, terms};
+use crate::{expiry, parts, request, spare_seats};
 
 /// The grant under which this cluster runs.
 #[derive(Serialize, ToSchema)]
@@ -35,9 +35,14 @@ pub(crate) struct InstalledGrant {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     uncovered_pools: Vec<Pool>,
+    /// What is used and left of the granted meters. Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    meters: Vec<SiteMeter>,
     /// What to do, from 30 days before the end of the grant or of one of its licenses.
     warning: Option<String>,
-    /// Notices about pools that this call has reduced, and about granted seats and units that no pool has.
+    /// Notices about pools that this call has reduced, about granted seats and units that no pool has, and
+    /// about meters that run low.
     notices: Vec<String>,
     /// Whether the cluster has neither a grant nor a certificate, so that it cannot sign yet.
     uncertified: bool,
@@ -60,7 +65,8 @@ async fn shown(api: &Api) -> Answer<InstalledGrant> {
         pools: api.cluster().ledger(pools),
         uncovered_pools: api.cluster().ledger(uncovered_pools),
         warning: api.cluster().ledger(|ledger| expiry::warning(ledger, latest)),
-        notices: api.cluster().ledger(spare_seats::notices),
+        meters: api.cluster().ledger(SiteMeter::installed),
+        notices: (api.cluster()).ledger(|ledger| [spare_seats::notices(ledger), meters::running_low(ledger)].concat()),
         uncertified: !api.signer().is_certified(),
         issues_grants: api.signer().certificate_for_sites().is_some(),
     })
@@ -92,7 +98,7 @@ pub(super) async fn request_grant(
     let claims = request::latest(api.cluster(), api.signer().cluster(), &api.roots())
         .await
         .map_err(impossible)?;
-    let file = trust::sign_request(api.signer().key(), &claims).map_err(ApiError::internal)?;
+    let file = trust::sign_request(api.signer().key(), &claims).map_err(impossible)?;
     Ok(Answer(SiteFile { file }))
 }
 
@@ -114,8 +120,9 @@ pub(super) async fn install_grant(
         return Err(invalid(why));
     }
     let before = api.cluster().ledger(pools);
-    if request::installed(api.cluster()).as_ref() != Some(&claims) {
-        let command = install(&api, &claims, &file)?;
+    let part = api.cluster().ledger(Ledger::grant_part);
+    if request::installed(api.cluster()) != Some(claims.clone().at(part.from.ms()).0) {
+        let command = install(&api, &claims, &file, now)?;
         dates::step_to(&api, now).await?;
         caller.change(&api, &body.bytes, command).await?;
     }
@@ -126,16 +133,8 @@ pub(super) async fn install_grant(
     Ok(installed)
 }
 
-pub(super) fn install(api: &Api, claims: &GrantClaims, file: &str) -> Result<Command, ApiError> {
-    let licenses = claims
-        .licenses
-        .iter()
-        .map(|license| terms::from_claims(license, api.draw()));
-    let licenses: Vec<_> = licenses
-        .collect::<Option<_>>()
-        .ok_or_else(|| invalid("a license has a malformed id"))?;
-    let (serial, file) = (claims.serial, file.into());
-    Ok(PutGrant { serial, file, licenses }.into())
+pub(super) fn install(api: &Api, claims: &GrantClaims, file: &str, now: At) -> Result<Command, ApiError> {
+    parts::install(claims.clone(), file, now, || api.draw()).ok_or_else(|| invalid("a license has a malformed id"))
 }
 
 /// Verifies a grant against this cluster's roots. Returns its claims, and the time at which it was verified (see
@@ -175,8 +174,8 @@ pub(super) async fn why_not_own(api: &Api, claims: &GrantClaims) -> Result<Optio
         .await
         .map_err(impossible)?;
     Ok((!was_made_here).then(|| {
-        "the grant answers a request that is not in this cluster's audit log: another copy of the site made it, or a \
-         restore has removed it; send the vendor a new request"
+        "the grant answers a request that is not in this cluster's audit log: another copy of the site made it, or \
+         the disks were set back; send the vendor a new request"
             .to_owned()
     }))
 }

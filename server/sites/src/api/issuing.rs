@@ -18,23 +18,28 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::resource::given;
 use usher_api::http::time::{Timestamp, end};
 use usher_node::documents::{self, Transaction};
-use usher_reports::sites::at_site::{AtSite, at_site, at_site_id};
+use usher_reports::sites::at_site::{AtSite, at_site_id};
 use usher_reports::state::ReportsApi;
 use utoipa::ToSchema;
 
 use super::dates::verified_request;
 use super::file::{SiteFile, impossible, invalid};
 use super::list::{Known, Site};
+use super::usage::REPORT_BYTES_MAX;
 use crate::changes::{self, GrantChange};
 use crate::issue::{Contents, DEFAULT_LIFE, Issuer};
 use crate::leaving::{end_in, why_not_free};
 use crate::lineage::{Divergence, Request, root_warning};
-use crate::meters;
+use crate::meters::vendor;
+use crate::notices;
 use crate::record::{Refused, SiteRecord, site_id};
-use crate::terms::{self, active};
+use crate::terms::{Sold, active, grantable};
 
 const NOT_FOR_SITES: &str = "this cluster's certificate does not allow it to issue grants; create one with `usher key \
     certify --sites` where the root key is, and install it with `usher key install`";
+
+const RESTORED: &str = "The site was restored from a backup or recovered since its last request. From now on only \
+    the restored site can renew.";
 
 pub(super) const OWN_REQUEST: &str = "it is this cluster's own request; create the request at the site";
 
@@ -46,7 +51,7 @@ pub(crate) struct NewGrant {
     #[schema(pattern = r"^[\s\S]*$")]
     file: String,
     /// The licenses to grant, all of one customer. Licenses of the same plan add up. Default for a renewal: the
-    /// previously chosen licenses that are still active.
+    /// previously chosen licenses that are still active, or start later.
     #[schema(max_items = 16)]
     #[serde(default)]
     licenses: Vec<id::LicenseId>,
@@ -57,7 +62,7 @@ pub(crate) struct NewGrant {
     /// The latest end of the grant. Default: 90 days from now; a renewal lasts as long as was chosen before.
     #[serde(default, deserialize_with = "end")]
     expires_at: Option<Timestamp>,
-    /// Issue the grant even if the site was restored or copied. Every other copy can then no longer renew.
+    /// Issue the grant even if the request may come from a second copy of the site. Every other copy can then no longer renew.
     #[serde(default)]
     allow: bool,
     /// Whether the site may fetch renewals from this cluster. If omitted, the setting is unchanged; initially it is
@@ -74,8 +79,9 @@ pub(crate) struct GrantPreview {
     changes: Vec<GrantChange>,
 }
 
-/// Issue a grant for a site's request. The granted licenses can then no longer be used on this cluster. A request from
-/// a restored or copied site is refused with a conflict, and stored as the site's `refused`.
+/// Issue a grant for a site's request. The granted licenses can then no longer be used on this cluster. The request's counts
+/// of meters are imported. A request from a second copy of the site is refused with a conflict, and stored as the site's
+/// `refused`.
 #[utoipa::path(
     post, path = "/sites", tag = "sites", request_body = NewGrant,
     responses((status = 200, description = "The site, with the grant file.", body = Site)),
@@ -84,7 +90,7 @@ pub(crate) struct GrantPreview {
 pub(super) async fn issue_grant(
     State(api): State<ReportsApi>,
     caller: Caller,
-    body: Json<NewGrant>,
+    body: Json<NewGrant, REPORT_BYTES_MAX>,
 ) -> Result<Answer<Site>, ApiError> {
     let (new, call) = (body.value, caller.derive_of(&api, "grant", &body.bytes));
     let case = Case::open(&api, verified(&api, &new.file).await?)?;
@@ -99,9 +105,8 @@ pub(super) async fn issue_grant(
             case.refuse_divergence(&new.file, remedy).await?;
         }
         record.self_renewal = new.self_renewal.unwrap_or(record.self_renewal);
-        record.allowed += u32::from(case.divergence.is_some());
         (record.call, record.is_undecided) = (call, false);
-        let transaction = case.grant(&mut record, Some(&new))?;
+        let transaction = case.answer(record, Some(&new)).await?;
         caller.commit(&api, &body.bytes, transaction).await?;
     }
     let mut site = Known::named(&api, case.site())?.shown(&api);
@@ -119,7 +124,7 @@ pub(super) async fn issue_grant(
 pub(super) async fn preview_grant(
     State(api): State<ReportsApi>,
     _: Caller,
-    body: Json<NewGrant>,
+    body: Json<NewGrant, REPORT_BYTES_MAX>,
 ) -> Result<Answer<GrantPreview>, ApiError> {
     let case = Case::open(&api, verified(&api, &body.value.file).await?)?;
     let (before, mut after) = (case.record(), case.record());
@@ -127,13 +132,16 @@ pub(super) async fn preview_grant(
     let mut changes = changes::between(Some(&before.grant), &after.grant, case.now);
     changes.extend(api.cluster().ledger(|ledger| case.left_out(ledger, &before, &after)));
     changes.extend(case.unknown_grant());
+    changes.extend(case.is_restored().then(|| GrantChange::new(false, RESTORED.to_owned())));
     let grant = trust::read_grant_unverified(&after.grant).map_err(ApiError::internal)?;
     for granted in &grant.licenses {
         let texts = api
             .cluster()
-            .ledger(|ledger| meters::left_out(ledger, &after.licenses, granted, &grant));
+            .ledger(|ledger| vendor::left_out(ledger, &after.licenses, granted, &grant));
         changes.extend(texts.into_iter().map(|text| GrantChange::new(false, text)));
     }
+    let gifts = notices::gifts(&api, &after, &grant).into_iter();
+    changes.extend(gifts.map(|text| GrantChange::new(false, text)));
     Ok(Answer(GrantPreview { changes }))
 }
 
@@ -146,7 +154,7 @@ pub(super) async fn preview_grant(
 pub(super) async fn fetch_renewal(
     State(api): State<ReportsApi>,
     source: Source,
-    body: Json<SiteFile>,
+    body: Json<SiteFile, REPORT_BYTES_MAX>,
 ) -> Result<Answer<SiteFile>, ApiError> {
     let forbidden = || {
         ApiError::new(
@@ -170,7 +178,7 @@ pub(super) async fn fetch_renewal(
     if known.grant.seen != case.request.claims.state {
         case.refuse_divergence(&body.value.file, "Ask the vendor to allow it, and try again.")
             .await?;
-        case.commit(case.grant(&mut case.record(), None)?).await?;
+        case.commit(case.answer(case.record(), None).await?).await?;
     }
     Ok(Answer(SiteFile {
         file: Known::named(&api, case.site())?.stored.value.grant,
@@ -260,7 +268,7 @@ impl<'a> Case<'a> {
             return Ok(());
         };
         let mut record = self.record();
-        let request = crate::file_text(file);
+        let request = Refused::evidence(file);
         if self.known.is_some() && record.undecided().is_none_or(|refused| refused.request != request) {
             record.refuse(Refused {
                 divergence,
@@ -286,7 +294,7 @@ impl<'a> Case<'a> {
     /// Says why each license that was chosen before is not in the new grant, and what becomes of it.
     fn left_out(&self, ledger: &Ledger, before: &SiteRecord, after: &SiteRecord) -> Vec<GrantChange> {
         let change = |id: &LicenseId| {
-            let (license, is_active) = (ledger.license(*id)?, active(ledger, *id).is_some());
+            let (license, is_active) = (ledger.license(*id)?, grantable(ledger, *id).is_some());
             if after.licenses.contains(id) {
                 let why = match license.status {
                     LicenseStatus::Suspended { .. } => "is suspended",
@@ -301,6 +309,10 @@ impl<'a> Case<'a> {
                 .map(|it| Timestamp(it.until));
             let runs = end_in(ledger, &self.known.as_ref()?.grant, *id).filter(|end| *end > self.now);
             let then = match (stays, runs.map(Timestamp)) {
+                (Some(_), _) if ledger.has_meters_at_site(*id) => {
+                    "It stays at the site until a request proves this grant, and brings the last count of its meters."
+                        .to_owned()
+                }
                 (Some(end), _) => format!("It stays at the site until a request proves this grant, or until {end}."),
                 (None, Some(end)) => format!("Its key works here at once, although the site can use it until {end}."),
                 (None, None) => "It is no longer at the site.".to_owned(),
@@ -309,6 +321,31 @@ impl<'a> Case<'a> {
             Some(GrantChange::new(is_active, text))
         };
         before.licenses.iter().filter_map(change).collect()
+    }
+
+    fn is_restored(&self) -> bool {
+        (self.known.as_ref()).is_some_and(|known| self.request.is_restored_since(&known.grant))
+    }
+
+    /// Imports the request's counts, and returns the transaction that stores a grant with them. Nothing is imported if
+    /// no grant can be issued.
+    async fn answer(&self, mut record: SiteRecord, new: Option<&NewGrant>) -> Result<Transaction, ApiError> {
+        record.allowed += u32::from(self.divergence.is_some() || self.is_restored());
+        if !self.request.claims.counts.is_empty() {
+            let mut tried = record.clone();
+            self.grant(&mut tried, new)?;
+            let counted = self.api.cluster().ledger(|ledger| {
+                let mut licenses = record.held();
+                licenses.retain(|id| ledger.has_meters_at_site(*id));
+                // A restore of this cluster can have lost that it has handed them over.
+                if self.request.claims.serial > self.known.as_ref().map_or(0, |known| known.grant.serial) {
+                    licenses.extend(tried.held());
+                }
+                vendor::checked(ledger, &self.request.claims.counts, &licenses)
+            });
+            vendor::import(self.api, counted.map_err(invalid)?).await?;
+        }
+        self.grant(&mut record, new)
     }
 
     /// Signs the grant into `record`, and returns the transaction that stores it. `new` is `None` if the site fetches
@@ -322,7 +359,7 @@ impl<'a> Case<'a> {
         let (before, held) = (record.licenses.clone(), record.held());
         let licenses = cluster.ledger(|ledger| {
             if let Some(last) = last {
-                record.note_earlier(ledger, last, self.request.claims.serial);
+                record.note_earlier(ledger, last, &self.request.claims);
             }
             let licenses = choose(ledger, record, new);
             record.note_dropped(&before);
@@ -339,7 +376,7 @@ impl<'a> Case<'a> {
         };
         record.lacks_root = lacks_root(self.api, &self.request).is_some();
         record.grant = issuer
-            .issue(&self.request, last, contents, self.now)
+            .issue(&self.request, last, &contents, self.now)
             .map_err(impossible)?;
         let action = if self.divergence.is_some() {
             "allow_diverged_site"
@@ -348,6 +385,13 @@ impl<'a> Case<'a> {
         };
         let mut transaction = self.store(record, action)?;
         cluster.ledger(|ledger| self.move_licenses(ledger, &held, &record.held(), &mut transaction))?;
+        let grant = trust::read_grant_unverified(&record.grant).map_err(ApiError::internal)?;
+        for license in vendor::carried_by(&grant) {
+            if !held.contains(&license) {
+                (cluster.ledger(|ledger| vendor::check_settled(ledger, license))).map_err(impossible)?;
+            }
+            cluster.ledger(|ledger| vendor::hand_over(ledger, license, &mut transaction));
+        }
         Ok(transaction)
     }
 
@@ -360,12 +404,8 @@ impl<'a> Case<'a> {
         now: &[LicenseId],
         transaction: &mut Transaction,
     ) -> Result<(), ApiError> {
-        for gone in before
-            .iter()
-            .filter(|id| !now.contains(id))
-            .filter_map(|id| at_site(ledger, *id))
-        {
-            transaction.delete(&gone);
+        for gone in before.iter().filter(|id| !now.contains(id)) {
+            vendor::take_back(ledger, *gone, transaction);
         }
         for id in now.iter().filter(|id| !before.contains(id)) {
             if let Some(refusal) = why_not_free(ledger, *id) {
@@ -408,7 +448,7 @@ impl<'a> Case<'a> {
 /// is not active now stays chosen, but is left out.
 fn choose(ledger: &Ledger, record: &mut SiteRecord, new: Option<&NewGrant>) -> Vec<LicenseId> {
     let mut granted = record.licenses.clone();
-    granted.retain(|id| active(ledger, *id).is_some());
+    granted.retain(|id| grantable(ledger, *id).is_some());
     if let Some(new) = new.filter(|new| !new.licenses.is_empty()) {
         granted = new.licenses.iter().map(|id| id.0).collect();
         record.licenses.clone_from(&granted);
@@ -425,7 +465,7 @@ fn choose(ledger: &Ledger, record: &mut SiteRecord, new: Option<&NewGrant>) -> V
 
 fn contents(ledger: &Ledger, ids: &[LicenseId], before: &[LicenseId], until: At) -> Result<Contents, ApiError> {
     let wrong = |problem: &str| ApiError::field("licenses", problem);
-    let find = |id: &LicenseId| active(ledger, *id).ok_or_else(|| wrong(&format!("{id} is not an active license")));
+    let find = |id: &LicenseId| grantable(ledger, *id).ok_or_else(|| wrong(&format!("{id} is not an active license")));
     if let Some((_, twice)) = ids.iter().enumerate().find(|(place, id)| ids[..*place].contains(id)) {
         return Err(wrong(&format!("{twice} is named twice")));
     }
@@ -449,13 +489,22 @@ fn contents(ledger: &Ledger, ids: &[LicenseId], before: &[LicenseId], until: At)
             "{id} is redeemable, or its updates start with its first use; move it to its buyer, and set its end of updates"
         )));
     }
-    let licenses = licenses
-        .into_iter()
-        .filter_map(|license| terms::of_license(ledger, license))
-        .collect();
+    if let Some(coming) = licenses
+        .first()
+        .filter(|_| ids.iter().all(|id| active(ledger, *id).is_none()))
+    {
+        let (id, start) = (coming.id, Timestamp(coming.starts_at));
+        return Err(wrong(&format!(
+            "{id} starts at {start}, and a grant needs one license that is active now"
+        )));
+    }
     Ok(Contents {
         customer: customer.name.to_string(),
-        licenses,
+        licenses: licenses
+            .iter()
+            .filter_map(|license| Sold::of(ledger, license))
+            .collect(),
+        meters: ids.iter().filter_map(|id| ledger.carried_meters(*id)).collect(),
         new: ids.iter().filter(|id| !before.contains(id)).copied().collect(),
         version: ledger.cluster_version(),
         until,

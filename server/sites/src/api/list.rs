@@ -4,8 +4,9 @@ use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::StatusCode;
 use ledger::Ledger;
+use ledger::site::SiteUse;
 use serde::{Deserialize, Serialize};
-use trust::GrantClaims;
+use trust::{GrantClaims, ReportedCount};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
 use usher_api::http::code::Code;
@@ -16,11 +17,11 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::request_body::Nothing;
 use usher_api::http::time::Timestamp;
 use usher_node::documents::{self, Document, Stored, Transaction};
-use usher_reports::sites::at_site::at_site;
 use usher_reports::state::ReportsApi;
 use utoipa::{IntoParams, ToSchema};
 
 use crate::lineage::Divergence;
+use crate::meters::{SiteMeter, vendor};
 use crate::record::{Refused, SiteRecord, site_id};
 use crate::view::{SiteGrant, UsageSummary};
 use crate::{leaving, notices};
@@ -51,6 +52,11 @@ pub(crate) struct Site {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
     leaving: Vec<LeavingLicense>,
+    /// The meters that the site counts, as it has last reported them. A license that returns resumes from these.
+    /// Omitted if there are none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    meters: Vec<SiteMeter>,
     /// Only after an import of usage: a sentence for each meter whose total has fallen. Omitted if there are none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schema(required = false)]
@@ -61,7 +67,7 @@ pub(crate) struct Site {
 #[derive(Serialize, ToSchema)]
 pub(crate) struct LeavingLicense {
     id: id::LicenseId,
-    /// When the earlier grant ends. The license is then freed anyway.
+    /// When the earlier grant ends. The license is then freed anyway, unless the site counts its meters.
     until: Timestamp,
 }
 
@@ -73,7 +79,7 @@ pub(crate) struct RefusedRequest {
     detail: String,
     /// When the request was refused.
     at: Timestamp,
-    /// The request file. To allow it, issue a grant for it with `allow`.
+    /// The request file, or an empty text if it has more than 32 KiB. To allow it, issue a grant for it with `allow`.
     file: String,
 }
 
@@ -88,7 +94,7 @@ impl RefusedRequest {
     }
 }
 
-/// The record of a site, with its last grant decoded.
+/// The record of a site, with its last grant decoded from the part that applies now.
 pub(super) struct Known {
     pub(super) stored: Stored<SiteRecord>,
     pub(super) grant: GrantClaims,
@@ -97,16 +103,23 @@ pub(super) struct Known {
 impl Known {
     pub(super) fn find(api: &Api, cluster: &str) -> Option<Self> {
         let id = site_id(cluster)?;
-        Self::of(api.cluster().ledger(|ledger| documents::get(ledger, id))?)
+        Self::of(api, api.cluster().ledger(|ledger| documents::get(ledger, id))?)
     }
 
     pub(super) fn named(api: &Api, cluster: &str) -> Result<Self, ApiError> {
         Self::find(api, pasted::name(cluster)).ok_or_else(|| ApiError::new(Code::NotFound, "No site has this id."))
     }
 
-    fn of(stored: Stored<SiteRecord>) -> Option<Self> {
-        let grant = trust::read_grant_unverified(&stored.value.grant).ok()?;
+    fn of(api: &Api, stored: Stored<SiteRecord>) -> Option<Self> {
+        let grant = stored.value.grant_at(api.cluster().ledger(Ledger::at))?;
         Some(Self { stored, grant })
+    }
+
+    /// The checked counts of the licenses whose meters are at this site.
+    pub(super) fn counted(&self, ledger: &Ledger, counts: &[ReportedCount]) -> anyhow::Result<Vec<SiteUse>> {
+        let mut licenses = self.stored.value.held();
+        licenses.retain(|id| ledger.has_meters_at_site(*id));
+        vendor::checked(ledger, counts, &licenses)
     }
 
     pub(super) fn shown(self, api: &Api) -> Site {
@@ -118,6 +131,7 @@ impl Known {
         });
         Site {
             leaving: leaving.collect(),
+            meters: (api.cluster()).ledger(|ledger| SiteMeter::reported(ledger, &record.held())),
             warnings: Vec::new(),
             id: self.grant.cluster.to_string(),
             grant: SiteGrant::of(&self.grant),
@@ -169,7 +183,7 @@ pub(super) async fn list_sites(
         .iter()
         .take(limit)
         .filter_map(Stored::decode)
-        .filter_map(Known::of)
+        .filter_map(|stored| Known::of(&api, stored))
         .map(|known| known.shown(&api))
         .collect();
     let next_cursor = items.last().filter(|_| rows.len() > limit).map(|site| site.id.clone());
@@ -204,7 +218,7 @@ pub(crate) struct FreedLicense {
 }
 
 /// Free a license that the site's last grant has dropped. Until the site installs that grant, the license can then be
-/// used twice.
+/// used twice. Its meters resume from the site's `meters`.
 #[utoipa::path(
     post, path = "/sites/{id}/free-license", tag = "sites", request_body = FreedLicense,
     params(("id" = String, Path, description = "The site's cluster id.")),
@@ -229,7 +243,8 @@ pub(super) async fn free_site_license(
     Ok(Answer(Known::named(&api, &text)?.shown(&api)))
 }
 
-/// Remove a site, so that its licenses can be used elsewhere. Its last grant stays valid until it expires.
+/// Remove a site, so that its licenses can be used elsewhere. Its last grant stays valid until it expires. Their meters
+/// resume from the site's `meters`, so import a last usage report first.
 #[utoipa::path(
     delete, path = "/sites/{id}", tag = "sites",
     params(("id" = String, Path, description = "The site's cluster id.")),
@@ -247,9 +262,7 @@ pub(super) async fn remove_site(
         .delete(&stored)
         .audit("remove_site", Some(grant.cluster.as_str()));
     for license in stored.value.held() {
-        if let Some(marker) = api.cluster().ledger(|ledger| at_site(ledger, license)) {
-            transaction.delete(&marker);
-        }
+        (api.cluster()).ledger(|ledger| vendor::take_back(ledger, license, &mut transaction));
     }
     caller.commit(&api, &body.bytes, transaction).await?;
     Ok(StatusCode::NO_CONTENT)

@@ -31,6 +31,8 @@ use super::list::{Known, Site};
 use super::pools::NO_GRANT;
 use crate::changes::states_each_hour;
 use crate::lineage::AHEAD_MAX;
+use crate::meters::claims::counted_claims;
+use crate::meters::vendor;
 use crate::request;
 use crate::view::UsageSummary;
 
@@ -109,6 +111,7 @@ pub(super) async fn report_site_usage(
         gaps: (gaps.iter().filter(|_| is_exact))
             .map(|gap| [gap.from.0, gap.to.0].map(seconds))
             .collect(),
+        counts: api.cluster().ledger(|ledger| counted_claims(ledger.site_use())),
     };
     let file = trust::sign_usage(api.signer().key(), &claims);
     let file = file.map_err(|error| ApiError::field("from", format!("{error}; choose a later time")))?;
@@ -179,6 +182,8 @@ pub(super) async fn import_site_usage(
     let (key, claims) = trust::verify_usage(&crate::file_text(&body.value.file)).map_err(invalid)?;
     let site = claims.cluster.as_str();
     let mut known = check_report(&api, key, &claims).map_err(invalid)?;
+    let counted = api.cluster().ledger(|ledger| known.counted(ledger, &claims.counts));
+    vendor::import(&api, counted.map_err(invalid)?).await?;
     let mut highest = claims.clone();
     for license in &mut highest.licenses {
         let id = license.id.as_str().parse::<LicenseId>().map_err(invalid)?;
@@ -253,5 +258,6 @@ pub(super) fn check_report(api: &Api, key: PublicKey, claims: &UsageClaims) -> a
             "{id} has meters or totals that no license can have"
         );
     }
+    api.cluster().ledger(|ledger| known.counted(ledger, &claims.counts))?;
     Ok(known)
 }

@@ -7,16 +7,22 @@ use ledger::catalogue::TokenLimits;
 use ledger::id::LicenseId;
 use ledger::sharing::UnitLimits;
 use ledger::site::{GrantedAddition, GrantedLicense};
-use ledger::time::At;
+use ledger::time::{At, Span};
 use ledger::version::ClusterVersion;
+use serde::Serialize;
 use trust::{GRANT_BYTES_MAX, GrantClaims, GrantedLicense as Claims};
 use usher_node::signer::seconds;
 
-use crate::purchases::{add_up, check_alike};
-use crate::terms::{from_claims, to_claims};
+use crate::lineage::is_whole;
+use crate::purchases::{add_up, check_alike, longer_updates};
+use crate::terms::{Sold, from_claims, to_claims};
 
-/// The maximum size of a grant without its licenses: the header, the signature and the other claims.
-const OTHER_BYTES: usize = 2_000;
+/// The maximum size of a grant's licenses and counts. The rest is for the header, the signature and the other claims.
+pub(crate) const BYTES_MAX: usize = GRANT_BYTES_MAX - 2_000;
+
+/// A license continues another if it starts at most this long after that one's end. An end is the last moment of a day,
+/// and is rounded down to a second.
+pub(crate) const SEAM: Span = Span::from_secs(1);
 
 /// The circumstances of a grant.
 pub(crate) struct Fitting<'a> {
@@ -25,7 +31,10 @@ pub(crate) struct Fitting<'a> {
     pub(crate) version: ClusterVersion,
     /// The latest end of the grant.
     pub(crate) until: At,
+    /// The start of the part that is fitted.
     pub(crate) now: At,
+    /// What the counts of the meters take of the grant's size.
+    pub(crate) reserved_bytes: usize,
 }
 
 /// The licenses of one plan, and what the grant contains for them.
@@ -39,6 +48,8 @@ pub(crate) struct Fitted {
     pub(crate) claims: Vec<Claims>,
     /// Why the site cannot accept the current terms.
     pub(crate) obstacle: Option<anyhow::Error>,
+    /// What the sum gives beyond what was sold.
+    pub(crate) gifts: Vec<String>,
     kept: Vec<Claims>,
 }
 
@@ -49,9 +60,13 @@ impl Fitted {
 }
 
 impl Fitting<'_> {
-    pub(crate) fn fit(&self, licenses: Vec<GrantedLicense>) -> Vec<Fitted> {
-        let groups = self.by_plan(licenses).into_iter();
-        let mut all: Vec<_> = groups.filter_map(|purchases| self.fit_plan(&purchases)).collect();
+    /// Fits those licenses that are valid `now`.
+    pub(crate) fn fit(&self, sold: &[Sold]) -> Vec<Fitted> {
+        let (begun, mut coming): (Vec<_>, Vec<_>) = sold.iter().partition(|it| it.starts_at <= self.now);
+        coming.retain(|it| self.is_whole() && it.starts_at < self.until);
+        coming.sort_by_key(|it| it.starts_at);
+        let groups = self.by_plan(begun.into_iter().map(|it| self.readable(it.license.clone())).collect());
+        let mut all: Vec<_> = (groups.iter()).filter_map(|it| self.fit_plan(it, &coming)).collect();
         let growth = |it: &Fitted| bytes(&it.claims).saturating_sub(bytes(&it.kept));
         let of_additions = |it: &Fitted| {
             it.claims
@@ -60,7 +75,7 @@ impl Fitting<'_> {
                 .map(|it| 1 + it.units.len())
                 .sum::<usize>()
         };
-        while all.iter().map(|it| bytes(&it.claims)).sum::<usize>() + OTHER_BYTES > GRANT_BYTES_MAX {
+        while all.iter().map(|it| bytes(&it.claims)).sum::<usize>() + self.reserved_bytes > BYTES_MAX {
             let most = GRANT_BYTES_MAX / 1024;
             let obstacle = anyhow!("with it the grant would exceed {most} KiB; remove units or entitlements");
             let grown = all.iter_mut().filter(|it| it.obstacle.is_none() && growth(it) > 0);
@@ -90,6 +105,17 @@ impl Fitting<'_> {
         all
     }
 
+    fn is_whole(&self) -> bool {
+        is_whole(Some(self.version.get()))
+    }
+
+    /// A license without the settings that the site cannot read.
+    fn readable(&self, mut license: GrantedLicense) -> GrantedLicense {
+        license.settings = license.settings.up_to(self.version);
+        (license.settings.meters).retain(|_, meter| self.is_whole() || meter.allowance.is_none());
+        license
+    }
+
     /// Groups licenses by plan. Each group starts with a license whose id the site already knows. A license whose former
     /// plan is gone comes first, because its pools can follow only its id. The others are also found by their plan.
     fn by_plan(&self, licenses: Vec<GrantedLicense>) -> Vec<Vec<GrantedLicense>> {
@@ -115,35 +141,59 @@ impl Fitting<'_> {
         self.last?.licenses.iter().find(|it| it.id.as_str() == id)
     }
 
-    fn fit_plan(&self, purchases: &[GrantedLicense]) -> Option<Fitted> {
+    fn fit_plan(&self, purchases: &[GrantedLicense], coming: &[&Sold]) -> Option<Fitted> {
         let (first, others) = purchases.split_first()?;
-        let sold = add_up(first, others, self.until);
+        let sold = self.continued(add_up(first, others, self.until), coming);
         let mut fitted = Fitted {
             ids: purchases.iter().map(|it| it.terms.id).collect(),
             plan: name(first),
             claims: Vec::new(),
             obstacle: None,
+            gifts: Vec::new(),
             kept: self.kept(purchases, &sold),
             sold,
         };
-        match check_alike(purchases).and_then(|()| self.claims(fitted.sold.clone())) {
-            Ok(claims) => fitted.claims.push(claims),
+        match check_alike(purchases, self.is_whole()).and_then(|()| self.claims(fitted.sold.clone())) {
+            Ok(claims) => (fitted.claims, fitted.gifts) = (vec![claims], longer_updates(purchases)),
             Err(obstacle) => fitted.keep_last(obstacle),
         }
         Some(fitted)
     }
 
-    /// Returns the claims of a license, or the reason why the site would refuse the whole grant because of it. Settings
-    /// that the site cannot read are left out.
-    fn claims(&self, mut license: GrantedLicense) -> Result<Claims> {
-        license.settings = license.settings.up_to(self.version);
+    /// Lets a license last as long as the `coming` ones of its plan continue it, with the seats and units that both
+    /// have. So no session, loan or offline grace ends when this year's license gives way to next year's.
+    fn continued(&self, mut sum: GrantedLicense, coming: &[&Sold]) -> GrantedLicense {
+        let (mut end, mut following) = (sum.terms.ends_at, Vec::new());
+        for it in coming.iter().filter(|it| name(&it.license) == name(&sum)) {
+            if it.starts_at <= end.after(SEAM) && it.license.terms.ends_at > sum.terms.ends_at {
+                end = end.max(it.license.terms.ends_at);
+                following.push(it.license.clone());
+            }
+        }
+        if following.is_empty() {
+            return sum;
+        }
+        // At least the smallest of them is valid at any time until `end`.
+        following.sort_by_key(|it| it.plan_terms().seats);
+        following.truncate(1);
+        following[0].terms.ends_at = end;
+        following[0].settings.additions.clear();
+        let additions = std::mem::take(&mut sum.settings.additions);
+        let mut continued = within(sum.clone(), add_up(&sum, &following, self.until));
+        continued.settings.additions.splice(..0, additions);
+        continued
+    }
+
+    /// Returns the claims of a license, or the reason why the site would refuse the whole grant because of it.
+    fn claims(&self, license: GrantedLicense) -> Result<Claims> {
+        let license = self.readable(license);
         let (terms, units) = (&license.terms, license.settings.units.as_ref());
         ensure!(
             seconds(terms.ends_at) > seconds(self.now),
             "it would already have ended; choose a later end"
         );
         terms.validate(TokenLimits::LARGE)?;
-        license.validate_settings()?;
+        license.validate_settings(self.is_whole())?;
         units.map_or(Ok(()), |units| units.validate(UnitLimits::Many))?;
         Ok(to_claims(&license)?)
     }
@@ -215,7 +265,7 @@ pub(crate) fn plan_of(claims: &Claims) -> String {
 }
 
 /// Returns the size of these claims in a grant file, in base64.
-fn bytes(claims: &[Claims]) -> usize {
+pub(crate) fn bytes(claims: &[impl Serialize]) -> usize {
     serde_json::to_vec(claims).map_or(0, |json| json.len().div_ceil(3) * 4)
 }
 

@@ -11,6 +11,7 @@ use ledger::catalogue::{
 use ledger::command::{Command, Entry, Proposal};
 use ledger::id::{CustomerId, FingerprintHash, HolderKey, PlanId, ProductId, SecretHash, SessionHash, SessionNo};
 use ledger::invariants::check_ledger;
+use ledger::meter::{Meter, Period};
 use ledger::outcome::{Outcome, Rejection};
 use ledger::people::User;
 use ledger::sale::{Reduction, Sale, Seller, StateLicense, Statement};
@@ -23,9 +24,9 @@ use ledger::time::Span;
 use ledger::write::Write;
 use proptest::prelude::*;
 use trust::{AuditHash, SigningKey, SiteState};
+use usher_node::signer::point;
 
 use super::*;
-use crate::terms::of_license;
 
 const START: At = At::from_ms(1_800_000_000_000);
 const PRODUCT: ProductId = ProductId::from_bytes([1; 16]);
@@ -129,11 +130,9 @@ impl Cluster {
         })));
     }
 
-    fn sold(&self) -> Vec<GrantedLicense> {
+    fn sold(&self) -> Vec<Sold> {
         let licenses = self.ledger.licenses(None);
-        licenses
-            .filter_map(|license| of_license(&self.ledger, license))
-            .collect()
+        licenses.filter_map(|license| Sold::of(&self.ledger, license)).collect()
     }
 
     /// What a client sees of a step.
@@ -216,13 +215,17 @@ fn with_units(count: usize) -> PlanSettings {
 }
 
 fn fit(vendor: &Cluster, last: Option<&GrantClaims>) -> Vec<Fitted> {
+    fitting(last).fit(&vendor.sold())
+}
+
+fn fitting(last: Option<&GrantClaims>) -> Fitting<'_> {
     Fitting {
         last,
         version: ClusterVersion::NEWEST,
         until: day(90),
         now: START,
+        reserved_bytes: 0,
     }
-    .fit(vendor.sold())
 }
 
 fn grant(fitted: Vec<Fitted>) -> GrantClaims {
@@ -242,6 +245,8 @@ fn grant(fitted: Vec<Fitted>) -> GrantClaims {
         },
         licenses: fitted.into_iter().flat_map(|it| it.claims).collect(),
         version: None,
+        later: Vec::new(),
+        counts: Vec::new(),
     }
 }
 
@@ -323,6 +328,52 @@ fn a_further_purchase_takes_no_seats_from_a_site() {
 }
 
 #[test]
+fn a_license_lasts_into_the_one_that_continues_it_with_the_seats_that_both_have() {
+    let second = Span::from_secs(1);
+    for (seats, gap, expected) in [
+        (15, Span::from_ms(1), (10, day(90), vec![])),
+        (8, second, (8, day(90), vec![(seconds(day(30)), 2)])),
+        (15, Span::from_secs(2), (10, day(30), vec![])),
+    ] {
+        let mut sold = with_purchases(&[(10, 30, 1), (seats, 400, 2)]).sold();
+        sold[1].starts_at = day(30).after(gap);
+        let claims = grant(fitting(None).fit(&sold)).licenses.remove(0);
+        let added = claims.additions.iter().map(|it| (it.expires_at, it.seats)).collect();
+        assert_eq!((claims.seats, point(claims.expires_at), added), expected);
+        assert_eq!(claims.entitlements.len(), 1);
+    }
+}
+
+#[test]
+fn purchases_with_other_ends_of_updates_add_up_and_those_with_a_limited_meter_do_not() {
+    let mut sold = with_purchases(&[(10, 400, 1), (5, 400, 1)]).sold();
+    for (it, end) in sold.iter_mut().zip([365, 368]) {
+        it.license.settings.updates_until = Some(day(end));
+    }
+    let sum = fitting(None).fit(&sold).remove(0);
+    assert_eq!(
+        (sum.claims[0].seats, sum.claims[0].updates_until),
+        (15, Some(seconds(day(368))))
+    );
+    assert!(sum.gifts.len() == 1 && sum.gifts[0].starts_with(&format!("The updates of {}", id(1))));
+
+    let limited = Meter {
+        allowance: Some(5),
+        ..Meter::unlimited(Period::Month)
+    };
+    for it in &mut sold {
+        (it.license.settings.meters, it.license.settings.updates_until) = ([("pages".into(), limited)].into(), None);
+    }
+    assert!(format!("{:?}", fitting(None).fit(&sold)[0].obstacle).contains("does not add up"));
+    let older = Fitting {
+        version: ClusterVersion::V5,
+        ..fitting(None)
+    };
+    let claims = older.fit(&sold).remove(0).claims.remove(0);
+    assert_eq!((claims.seats, claims.meters.len(), claims.limits.len()), (15, 0, 0));
+}
+
+#[test]
 fn a_license_that_makes_the_grant_too_long_does_not_block_the_others() {
     let sell = |units| {
         let mut vendor = Cluster::vendor();
@@ -338,7 +389,7 @@ fn a_license_that_makes_the_grant_too_long_does_not_block_the_others() {
         .iter()
         .filter(|it| it.units.as_ref().unwrap().amounts.len() == 512);
     assert_eq!((renewed.len(), large.count()), (8, 5));
-    assert!(bytes(&renewed) + OTHER_BYTES <= GRANT_BYTES_MAX);
+    assert!(bytes(&renewed) <= BYTES_MAX);
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -564,7 +615,7 @@ fn a_grant_has_the_seats_of_a_waiting_reduction_only_until_its_date() {
         Statement::Reduction(Some(Reduction { at, plan, seats })),
     ];
     vendor.change(StateLicense::new(id(1), None, statements).into());
-    let granted = vendor.sold().remove(0);
+    let granted = vendor.sold().remove(0).license;
     let added: Vec<_> = granted
         .settings
         .additions

@@ -31,6 +31,7 @@ pub(super) use forecast::ForecastBody;
 pub(super) use heat::HeatMap;
 pub(super) use idle::Idle;
 pub(super) use peaks::Peaks;
+pub use site_chargeback::with_meters;
 pub(super) use site_chargeback::{ChargedPool, SiteChargeback};
 pub(super) use units::UnitUsage;
 pub(super) use versions::Versions;

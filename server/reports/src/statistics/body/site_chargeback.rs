@@ -1,10 +1,11 @@
 //! The use of all pools of a site in a month.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use ledger::Ledger;
 use ledger::catalogue::License;
+use ledger::site::PoolDay;
 use ledger::time::At;
 use serde::Serialize;
 use usher_analytics::shared::chargeback::Account;
@@ -38,6 +39,19 @@ pub(crate) struct SiteChargeback {
     gaps: Vec<Gap>,
     by: ChargebackBy,
     items: Vec<PoolChargebackRow>,
+    /// What each pool has used of the meters. That is not known by user, project or group. Omitted if there is no use.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false)]
+    meters: Vec<PoolMeters>,
+}
+
+/// What one pool has used of the meters.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PoolMeters {
+    #[serde(flatten)]
+    pool: ChargedPool,
+    /// The amounts by meter.
+    used: BTreeMap<String, u64>,
 }
 
 /// The pool of a row.
@@ -80,6 +94,7 @@ impl SiteChargeback {
             gaps: Vec::new(),
             by,
             items: Vec::new(),
+            meters: Vec::new(),
         }
     }
 
@@ -102,6 +117,32 @@ impl SiteChargeback {
         self.items.extend(ChargebackRow::all(accounts).into_iter().map(row));
     }
 
+    /// Adds what a pool has used of the meters.
+    pub(in crate::statistics) fn add_meters(&mut self, ledger: &Ledger, pool: ChargedPool, (from, to): (At, At)) {
+        self.complete &= !ledger.has_granted_meters() || ledger.at().since(from) < PoolDay::KEPT_FOR;
+        let used = ledger.use_of_pool(pool.license.0, from, to).into_iter();
+        let used: BTreeMap<_, _> = used.map(|(name, used)| (name.to_string(), used)).collect();
+        self.meters
+            .extend((!used.is_empty()).then_some(PoolMeters { pool, used }));
+    }
+
+    /// The headings and the rows.
+    fn table(&self) -> Vec<Vec<String>> {
+        let columns = self.usage_columns();
+        let front = |pool: &ChargedPool| [self.month.clone(), pool.pool.clone(), pool.plan.clone()];
+        let period = [self.from.to_string(), self.to.to_string(), self.complete.to_string()];
+        let headings = (Self::COLUMNS.iter().map(ToString::to_string))
+            .chain(columns.headings())
+            .chain(AboutFigure::COLUMNS.map(str::to_owned));
+        let row = |PoolChargebackRow { pool, usage }: &PoolChargebackRow| {
+            let cells = front(pool).into_iter().chain(columns.cells(usage));
+            cells.chain(period.clone()).collect()
+        };
+        let table = [headings.collect()].into_iter().chain(self.items.iter().map(row));
+        let meters = self.meters.iter().map(|it| (front(&it.pool), it.used.clone()));
+        with_meters(table.collect(), &meters.collect::<Vec<_>>(), &period)
+    }
+
     fn usage_columns(&self) -> Columns {
         Columns::of(self.by, &self.items.iter().map(|item| &item.usage))
     }
@@ -113,20 +154,38 @@ impl Table for SiteChargeback {
     const COLUMNS: &'static [&'static str] = &["month", "pool", "plan"];
 
     fn columns(&self) -> Vec<String> {
-        let mut columns: Vec<_> = Self::COLUMNS.iter().map(ToString::to_string).collect();
-        columns.extend(self.usage_columns().headings());
-        columns.extend(AboutFigure::COLUMNS.map(str::to_owned));
-        columns
+        self.table().remove(0)
     }
 
     fn rows(&self) -> Vec<Vec<String>> {
-        let columns = self.usage_columns();
-        let row = |PoolChargebackRow { pool, usage }: &PoolChargebackRow| {
-            let mut cells = vec![self.month.clone(), pool.pool.clone(), pool.plan.clone()];
-            cells.extend(columns.cells(usage));
-            cells.extend([self.from.to_string(), self.to.to_string(), self.complete.to_string()]);
-            cells
-        };
-        self.items.iter().map(row).collect()
+        self.table().split_off(1)
     }
+}
+
+/// Adds a column for each meter to the table of a site's chargeback, before the three of its `period`. Each pool with
+/// use gets a further row, named `all`, so that every column adds up by pool. A pool is given by its first three cells.
+pub fn with_meters(
+    mut table: Vec<Vec<String>>,
+    pools: &[([String; 3], BTreeMap<String, u64>)],
+    period: &[String; 3],
+) -> Vec<Vec<String>> {
+    let names: BTreeSet<_> = pools.iter().flat_map(|(_, used)| used.keys()).collect();
+    let before = table[0].len() - period.len();
+    for (number, row) in table.iter_mut().enumerate() {
+        let cell = |name: &&String| {
+            if number == 0 {
+                format!("{name}_used")
+            } else {
+                String::new()
+            }
+        };
+        row.splice(before..before, names.iter().map(cell));
+    }
+    for (pool, used) in pools {
+        let mut row = [&pool[..], &["all".to_owned()]].concat();
+        row.resize(before, String::new());
+        row.extend(names.iter().map(|name| used.get(*name).unwrap_or(&0).to_string()));
+        table.push([&row[..], period].concat());
+    }
+    table
 }

@@ -1,0 +1,163 @@
+//! At a site, the pools of a granted license spend from one account, which has the limit and the top-ups.
+//!
+//! Each pool also has an account of its own. It is unlimited, and only says what the pool has used.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::id::LicenseId;
+use crate::ledger::Ledger;
+use crate::meter::rules::period::Draft;
+use crate::meter::{AMOUNT_MAX, MeterAccount, PeriodCount, PeriodUse};
+use crate::site::{ClosedCount, GrantedMeters, PoolDay, SitePeriods, SiteUse};
+use crate::time::{At, Hour};
+
+const DAY_MS: u64 = 86_400_000;
+
+impl Ledger {
+    /// The granted license that has this id, or from which this pool spends.
+    pub(crate) fn granted_meters(&self, license: LicenseId) -> Option<&GrantedMeters> {
+        let rows = Some(&self.granted.meters).filter(|rows| rows.len() > 0)?;
+        let Some(pool) = self.license(license) else {
+            return rows.get(license);
+        };
+        (rows.iter()).find(|it| it.plan == Some(pool.plan) && it.last_terms.is_none())
+    }
+
+    /// The license whose accounts and top-ups pay for a license's use: its granted license if it is a pool, and
+    /// otherwise the license itself.
+    pub fn counted_under(&self, license: LicenseId) -> LicenseId {
+        self.granted_meters(license).map_or(license, |it| it.license)
+    }
+
+    /// Whether the accounts of a license only say what it has used as a pool.
+    pub(crate) fn only_tallies(&self, license: LicenseId) -> bool {
+        self.has_granted_meters() && self.license(license).is_some()
+    }
+
+    /// The licenses whose holds an account can pay.
+    pub(crate) fn spenders_of(&self, license: LicenseId) -> impl Iterator<Item = LicenseId> {
+        let allotments = self.site().into_iter().flat_map(|site| &site.allotments);
+        let pools = allotments.filter(move |it| it.id == license).flat_map(|it| &it.pools);
+        std::iter::once(license).chain(pools.copied())
+    }
+
+    /// Counts for a pool what its command has added to the shared account.
+    pub(crate) fn tally(&mut self, pool: LicenseId, shared: &MeterAccount, before: PeriodUse) {
+        let now = shared.used;
+        if now == before {
+            return;
+        }
+        let (reported, charged) = (now.reported - before.reported, now.charged - before.charged);
+        let mut own = self.draft(pool, &shared.name);
+        self.count_unlimited(&mut own, reported, charged, now.not_counted - before.not_counted);
+        self.meters.put_account(own.account);
+        if reported + charged > 0 {
+            self.add_to_day(pool, &shared.name, reported + charged);
+        }
+    }
+
+    fn add_to_day(&mut self, pool: LicenseId, meter: &Arc<str>, amount: u64) {
+        let (at, days) = (self.meta.at, &mut self.granted.days);
+        let day = day_of(at);
+        let mut row = days.get((pool, day)).cloned().unwrap_or_else(|| {
+            let kept_from = day_of(At::from_ms(at.ms().saturating_sub(PoolDay::KEPT_FOR.ms())));
+            let old = days.range((pool, Hour::default())..(pool, kept_from));
+            for day in old.map(|it| it.day).collect::<Vec<_>>() {
+                days.remove((pool, day));
+            }
+            let used = BTreeMap::new();
+            PoolDay { pool, day, used }
+        });
+        let step = u8::try_from(at.ms() % DAY_MS / PoolDay::STEP.ms()).expect("a day has 96 steps");
+        let used = row.used.entry(Arc::clone(meter)).or_default().entry(step).or_default();
+        *used = AMOUNT_MAX.min(*used + amount);
+        days.put(row);
+    }
+
+    /// What a pool has used of each meter in the [steps](PoolDay::STEP) that began between two times.
+    pub fn use_of_pool(&self, pool: LicenseId, from: At, to: At) -> BTreeMap<Arc<str>, u64> {
+        let mut sums = BTreeMap::<_, u64>::new();
+        for row in (self.granted.days).range((pool, day_of(from))..=(pool, day_of(to.max(from)))) {
+            let start =
+                |step: u8| At::from_ms(u64::from(row.day.get()) * 3_600_000 + u64::from(step) * PoolDay::STEP.ms());
+            for (meter, steps) in &row.used {
+                for (_, used) in steps.iter().filter(|(step, _)| (from..to).contains(&start(**step))) {
+                    let sum = sums.entry(Arc::clone(meter)).or_default();
+                    *sum = AMOUNT_MAX.min(*sum + used);
+                }
+            }
+        }
+        sums
+    }
+
+    /// Keeps a closed period of a granted license for its vendor.
+    pub(crate) fn keep_closed(&mut self, ended: &Draft) {
+        let closed = self.closed_count(ended);
+        let mut row = self.site_periods(&ended.account);
+        // A clock that was set back passes the same periods again.
+        row.closed.retain(|it| it.count.from < closed.count.from);
+        row.closed
+            .drain(..row.closed.len().saturating_sub(SitePeriods::MAX - 1));
+        row.closed.push(closed);
+        self.granted.periods.put(row);
+    }
+
+    fn closed_count(&self, Draft { account, plan, .. }: &Draft) -> ClosedCount {
+        let mut gaps = self.gaps().filter(|it| it.continues_from < it.began_at);
+        ClosedCount {
+            count: PeriodCount {
+                until: account.until.max(account.from),
+                ..account.count()
+            },
+            plan: plan
+                .and_then(|plan| self.plan(plan))
+                .map_or_default(|plan| plan.code.clone()),
+            is_complete: !gaps.any(|it| account.from < it.began_at && it.continues_from < account.until),
+        }
+    }
+
+    pub(super) fn site_periods(&self, account: &MeterAccount) -> SitePeriods {
+        let stored = self.granted.periods.get((account.license, account.id));
+        stored.cloned().unwrap_or_else(|| SitePeriods {
+            license: account.license,
+            id: account.id,
+            closed: Vec::new(),
+            confirmed: At::default(),
+        })
+    }
+
+    /// Whether a grant has carried the meters of any license.
+    pub fn has_granted_meters(&self) -> bool {
+        self.granted.meters.len() > 0
+    }
+
+    /// What this site has counted of each meter, for its vendor. A license that the grant has dropped is included,
+    /// because the vendor resumes from its last count.
+    pub fn site_use(&self) -> impl Iterator<Item = SiteUse> {
+        let accounts = (self.granted.meters.iter()).flat_map(|it| self.meters.accounts_of(it.license));
+        accounts.map(|account| {
+            let (open, ended) = self.draft_now(account.license, &account.name);
+            let (open, mut closed) = (open.account.count(), self.site_periods(account).closed);
+            closed.retain(|it| it.count.from < account.from.min(open.from));
+            closed.extend(
+                ended
+                    .map(|it| self.closed_count(&it))
+                    .filter(|it| it.count.from < open.from),
+            );
+            let top_ups = self.top_ups_of(account.license, None);
+            let used = top_ups.filter(|it| it.meter == account.name && it.used > 0);
+            SiteUse {
+                license: account.license,
+                meter: Arc::clone(&account.name),
+                closed,
+                open,
+                top_ups: used.map(|it| (Arc::clone(&it.reference), it.used)).collect(),
+            }
+        })
+    }
+}
+
+fn day_of(at: At) -> Hour {
+    Hour::of(At::from_ms(at.day() * DAY_MS))
+}
