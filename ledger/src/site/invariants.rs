@@ -66,14 +66,23 @@ pub(crate) fn ends_beyond_grant(step: Step<'_>) -> bool {
     command.installs_grant() || (*command == Command::Tick && additions.any(|it| it.has_ended && it.is_purchase))
 }
 
-/// Whether the sessions that a grant has left take all its seats, and the overage that its pools have.
-pub(crate) fn is_full(ledger: &Ledger, allotment: &Allotment) -> bool {
-    let in_use = allotment.sum(|pool| holders(ledger, pool));
+/// The seats to which a grant may reduce the sessions: its own, and the overage that its pools have.
+pub(crate) fn least_room(ledger: &Ledger, allotment: &Allotment) -> u32 {
+    if !ledger.supports(Feature::WholeSites) {
+        return allotment.limit;
+    }
     let seats = ledger.plan(allotment.plan).map_or(0, |plan| plan.terms.seats);
-    let assigned = allotment
-        .sum(|pool| ledger.pooled_seats(pool))
-        .clamp(seats, allotment.limit);
-    in_use == allotment.limit || (ledger.supports(Feature::WholeSites) && (assigned..allotment.limit).contains(&in_use))
+    let of_pool = |pool| {
+        ledger
+            .pooled_seats(pool)
+            .min(ledger.catalogue.known_terms(pool).seats())
+    };
+    allotment.sum(of_pool).max(seats).min(allotment.limit)
+}
+
+/// Whether the sessions that a grant has left take all its seats.
+pub(crate) fn is_full(ledger: &Ledger, allotment: &Allotment) -> bool {
+    (least_room(ledger, allotment)..=allotment.limit).contains(&allotment.sum(|pool| holders(ledger, pool)))
 }
 
 /// The ended additions of an allotment whose sessions may still be running.

@@ -12,7 +12,7 @@ use crate::seat::EndCause;
 use crate::sharing::invariants::count::{Excess, Shares, amounts, granted, plain_seat, used_by_pools};
 use crate::sharing::invariants::sums::{Sums, Use};
 use crate::sharing::{Charge, Counter, Tenure};
-use crate::site::invariants::{ended_additions, ends_beyond_grant};
+use crate::site::invariants::{ended_additions, ends_beyond_grant, least_room};
 use crate::version::Feature;
 
 /// UnitsNeverOversold: no command raises the use of a unit above its amount. Only a grant adds a use, and no use
@@ -194,7 +194,8 @@ pub(crate) fn is_beyond_granted_units(step: Step<'_>, license: LicenseId, no: Se
         let before = allotment.pools.iter().filter_map(|pool| step.before.shares.get(pool));
         let used = before.fold(Sums::default(), |all, it| all.with(&it.held(), |count| count));
         let mut units = use_before(step, license, no).into_iter().flat_map(|it| &it.charges);
-        return allotment.sum(|pool| step.before.seats.get(&pool).map_or(0, |seats| seats.in_use)) > allotment.limit
+        return allotment.sum(|pool| step.before.seats.get(&pool).map_or(0, |seats| seats.in_use))
+            > least_room(step.after, allotment)
             || units.any(|it| !it.is_of_seat() && used.total(&it.counter) > granted(step.after, license, &it.counter));
     }
     let (Some(allotment), Some(ended)) = (allotment, use_before(step, license, no)) else {
@@ -210,7 +211,9 @@ pub(crate) fn is_beyond_granted_units(step: Step<'_>, license: LicenseId, no: Se
     });
     let seats = allotment.sum(|pool| step.before.seats.get(&pool).map_or(0, |seats| seats.in_use));
     let mut units = ended.charges.iter().filter(|it| it.takes_amount() && !it.is_of_seat());
-    units.any(|it| seats > allotment.limit || used.total(&it.counter) > granted(step.after, license, &it.counter))
+    units.any(|it| {
+        seats > least_room(step.after, allotment) || used.total(&it.counter) > granted(step.after, license, &it.counter)
+    })
 }
 
 /// The grant of a step that started a session.
