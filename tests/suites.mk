@@ -68,6 +68,9 @@ verifiers: network-namespace $(KIT) build ## Give invalid tokens, grants and aud
 sites: network-namespace debian/certificates released $(KIT) server ## Test a vendor and its sites in separate networks: grants, renewals, copies
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/sites --numprocesses 2 -m 'not old_release' $(CHOSEN)
 
+bench-site: network-namespace debian/wrk $(KIT) server ## Compare the cost of a spend at a site with that at its vendor
+	$(PYTEST) -s tests/sites/benchmarks.py
+
 years-test: network-namespace debian/certificates $(KIT) server ## Keep real nodes and a site off across the ends of certificates, grants and tokens
 	$(PYTEST) tests/sites/years.py --numprocesses 2 $(CHOSEN)
 
