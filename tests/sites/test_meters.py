@@ -109,6 +109,12 @@ def test_a_license_takes_its_use_to_the_site_and_returns_with_the_request_that_p
     spend(site, key, "scans", 734)
     assert f"{sold['id']} scans 734" in report(vendor, site)
 
+    top_up = vendor.usher(f"license top-up {sold['id']} pages=7 --reference order-17")["id"]
+    grant(vendor, site)
+    vendor.usher(f"license remove-top-up {sold['id']} {top_up} --yes")
+    assert "The site loses 7 pages" in site.said(f"grant install {issue(vendor, site)}")
+    assert "This one has used 25" in site.said("license meters Design")
+
     site.usher("grant renew --out more.request")
     second = vendor.usher("license create --plan cad:scan --customer acme")["id"]
     vendor.refuses(f"grant issue more.request --add-license {second}", "a limited meter, which does not add up")
@@ -127,7 +133,7 @@ def test_a_site_of_the_last_release_gets_only_the_unlimited_meters(world: World,
     said = vendor.said(f"grant issue 1.request --license {sold} --out 1.grant")
     assert said.count("spending scans fails at the site") == 1, said
     assert list(site.usher("grant install 1.grant")["grant"]["licenses"][0]["meters"]) == ["pages"]
-    vendor.refuses(f"license top-up {sold} scans=5 --reference order-17", "its last grant has no limited meters")
+    vendor.refuses(f"license top-up {sold} scans=5 --reference order-17", "whose last grant lacks this limit")
     grant(vendor, site, f"--add-license {buy(vendor)}")
 
 

@@ -93,9 +93,21 @@ def test_a_leaver_is_charged_denied_by_later_pools_restored_and_erased(world: Wo
     assert start(site, later, "ann") == "granted" and site.usher("license rules list Later")["rules"] == []
 
     site.usher("license remove-user ann --all")
+    assert {"license": None, "values": ["ann"]} in json.loads(site.run("usher person export ann"))["rules"]
     assert "This is a removed user" in site.said("person erase ann --yes")
     assert "ann" not in [row["name"] for row in site.usher("grant chargeback")["items"]]
     assert '"ann"' not in site.run("usher -o json audit list --all; usher -o json license rules list Design")
     assert start(site, design, "cy") == "granted"
     assert site.usher("grant pool Last --plan cad:pro --seats 0").get("rules") is None
     vendor.refuses("person erase ann", "at a site an account name")
+
+
+def test_an_erased_user_stays_in_the_peak_that_the_vendor_gets(world: World) -> None:
+    (vendor, sold), site = world.vendor(), world.site()
+    grant(vendor, site, f"--license {sold}")
+    pool = site.usher("grant pool All --plan cad:pro --seats 5")
+    assert [start(site, pool, user) for user in ("ann", "bob", "cy", "dan", "eve")] == ["granted"] * 5
+    site.usher("license remove-user ann --all")
+    site.usher("person erase ann --yes")
+    (total,) = site.usher("grant usage")["usage"]["licenses"]
+    assert (total["peak"], total["seats_over"]) == (5, 1)

@@ -32,7 +32,7 @@ impl Ledger {
             Command::InstallGrantWith(with) => self.install_grant(&with.as_ref().into()),
             Command::InstallGrantWithUnits(with) => self.install_grant(&with.as_ref().into()),
             Command::PutGrant(put) => self.install_grant(put),
-            Command::PutGrantPart(put) => self.install_part(&put.grant, put.part, &put.meters),
+            Command::PutGrantPart(put) => self.install_part(put),
 
             Command::Tick => Ok(self.tick()),
             Command::Heartbeat { sessions } => Ok(self.heartbeat(actor, sessions)),

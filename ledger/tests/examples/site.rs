@@ -106,6 +106,7 @@ pub(crate) fn commands_with_meters() -> [Command; 2] {
         Command::PutGrantPart(Box::new(PutGrantPart {
             grant: (&grant).into(),
             part: PART,
+            successions: vec![(LICENSE, LICENSE)],
             meters: vec![CarriedMeters {
                 license: LICENSE,
                 calendar: calendar(),

@@ -47,7 +47,7 @@ fn grant(dice: &mut Dice<'_>) -> Command {
     let serial = ledger.site().map_or(1, |site| site.serial + 1);
     let terms = ledger.plan(plan_id(0)).map(|plan| (0, plan.terms.clone()));
     let end = ledger.at().after(Span::from_days(90));
-    let Command::InstallGrant(grant) = licenses::grant(u8::try_from(serial).unwrap(), terms, end) else {
+    let Command::InstallGrant(grant) = licenses::grant(u8::try_from(serial).unwrap_or(u8::MAX), terms, end) else {
         unreachable!()
     };
     let (mut grant, license) = (PutGrant::from(&grant), license_id(100 + dice.byte(2)));
@@ -58,6 +58,7 @@ fn grant(dice: &mut Dice<'_>) -> Command {
     Command::PutGrantPart(Box::new(PutGrantPart {
         grant,
         part: GrantPart::default(),
+        successions: Vec::new(),
         meters: Vec::from_iter(carried.map(|it| CarriedMeters { license, ..it })),
     }))
 }

@@ -22,6 +22,7 @@ use usher_api::http::resource::SeenVersion;
 use usher_api::http::text::{Reason, Reference};
 use usher_api::http::time::Timestamp;
 use usher_api::time_zone::{self, End};
+use usher_licenses::licenses::site_meters::reaches_applications;
 use usher_licenses::licenses::view::{named, named_as_seen};
 use utoipa::ToSchema;
 
@@ -43,14 +44,11 @@ fn meter_named(ledger: &Ledger, license: LicenseId, MeterName(meter): MeterName)
     Err(ApiError::field("meter", problem))
 }
 
-/// Refuses a change that has no effect because the license's site does not count its limited meters.
-fn check_served_here(ledger: &Ledger, license: LicenseId) -> Result<(), ApiError> {
-    if ledger.is_at_site(license) && !ledger.has_meters_at_site(license) {
-        let problem = "the license is granted to a site, and its last grant has no limited meters; `usher grant list` \
-            says why. Renew the grant first";
-        return Err(ApiError::field("meter", problem));
-    }
-    Ok(())
+/// The refusal of a change that would not reach the license's site.
+fn not_granted() -> ApiError {
+    let problem = "the license is at a site whose last grant lacks this limit; renew the grant first, and if that does \
+        not help, `usher grant list` says why";
+    ApiError::field("meter", problem)
 }
 
 /// Checks and proposes a change. Returns the name of its meter.
@@ -91,10 +89,10 @@ impl NewAllowance {
         let meter = meter_named(ledger, license, self.meter)?;
         let change = MeterChange::Allowance(match (self.allowance, self.unlimited) {
             (Some(_), true) => return Err(ApiError::field("allowance", "give this or `unlimited`, not both")),
-            (Some(Amount(amount)), false) => {
-                check_served_here(ledger, license)?;
-                Some(OwnAllowance::Amount(amount))
+            (Some(_), false) if ledger.is_at_site(license) && !ledger.has_meters_at_site(license) => {
+                return Err(not_granted());
             }
+            (Some(Amount(amount)), false) => Some(OwnAllowance::Amount(amount)),
             (None, unlimited) => unlimited.then_some(OwnAllowance::Unlimited),
         });
         Ok(ChangeMeter { license, meter, change })
@@ -141,7 +139,9 @@ impl NewTopUp {
                 let problem = "it is unlimited for this license, so a top-up would have no effect";
                 return Err(ApiError::field("meter", problem));
             }
-            check_served_here(ledger, license)?;
+            if !reaches_applications(ledger, license, &meter) {
+                return Err(not_granted());
+            }
         }
         let change = MeterChange::TopUp {
             amount: self.amount.0,

@@ -278,6 +278,8 @@ async fn notes(api: &Api, whose: &Whose, rows: &Rows, records: &Records<'_>) -> 
     }
     if !records.thinned.is_empty() {
         notes.push("Reports lose the erased sessions and refusals. The hourly usage for invoices stays.".to_owned());
+        let note = "A usage report for the vendor keeps each pool's peaks, but can lose a peak of several pools together. Make one first.";
+        notes.extend(api.cluster().ledger(|ledger| ledger.site().map(|_| note.to_owned())));
     }
     if usher_billing::api::sales_of(api, &whose.customers).await != (Vec::new(), Vec::new()) {
         notes.push("Stripe keeps its customer, payments and invoices.".to_owned());

@@ -17,6 +17,7 @@ use usher_api::auth::role::RoleName;
 use usher_api::http::meter::Balance;
 use usher_api::http::problem::ApiError;
 use usher_api::{Api, Timestamp};
+use usher_licenses::sharing::removed_users;
 use usher_node::personal::Whose;
 
 use crate::page::{Cursor, Lists, Page, PersonalData, Place};
@@ -94,6 +95,11 @@ async fn add_rows(
         let theirs = subjects.filter(|it| !whose.customers.is_empty() || is_named(whose, it, team));
         json!({"license": row.license.to_string(), "values": theirs.filter_map(Subject::text).collect::<Vec<_>>()})
     };
+    // A site's list of removed users is for the rules of licenses that do not exist yet.
+    let removed = Some(removed_users::about(api, whose)).filter(|names| !names.is_empty());
+    let removed = removed.map(|names| json!({"license": null, "values": names}));
+    let rules: Vec<_> = removed.into_iter().chain(rows.rules.iter().map(rules)).collect();
+    let of_license = |it: &Value| it["license"].as_str().unwrap_or("later").to_owned();
     let number = |no: u64| format!("{no:020}");
     let (sale, document) = (
         |it: &Value| it["id"].as_str().unwrap_or_default().to_owned(),
@@ -123,7 +129,7 @@ async fn add_rows(
     )?;
     lists.add(|it| &mut it.payments, &payments, sale, Value::clone)?;
     lists.add(|it| &mut it.subscriptions, &subscriptions, sale, Value::clone)?;
-    lists.add(|it| &mut it.rules, &rows.rules, |it| it.license.to_string(), rules)?;
+    lists.add(|it| &mut it.rules, &rules, of_license, Value::clone)?;
     lists.add(|it| &mut it.named_seats, &rows.assignments, seat, named_seat)?;
     lists.add(|it| &mut it.computers, &rows.activations, activation, computer)?;
     lists.add(|it| &mut it.mails, &mails, document, |it| it.1.clone())?;

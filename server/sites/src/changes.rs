@@ -10,14 +10,16 @@ use ledger::sharing::listed;
 use ledger::time::At;
 use ledger::version::Feature;
 use serde::Serialize;
-use trust::{GrantClaims, GrantedLicense, GrantedUnits, UnixSeconds, read_grant_unverified, root_of_grant};
+use trust::{
+    GrantClaims, GrantedCount, GrantedLicense, GrantedUnits, UnixSeconds, read_grant_unverified, root_of_grant,
+};
 use usher_api::counting::UNLIMITED;
 use usher_api::http::time::Timestamp;
 use usher_node::signer::{point, seconds};
 use utoipa::ToSchema;
 
 use crate::fitting::{SEAM, plan_of};
-use crate::{meters, units};
+use crate::{meter_claims, parts, units};
 
 /// One consequence of issuing or installing a grant.
 #[derive(Debug, Serialize, ToSchema)]
@@ -53,17 +55,43 @@ pub fn between(old: Option<&str>, new: &str, now: At) -> Vec<GrantChange> {
         );
         changes.push(GrantChange::new(true, text));
     }
-    changes.extend(of_part(last.as_ref().map_or(&[], |it| &it.licenses), &grant, now));
+    changes.extend(of_part(last.as_ref(), &grant, None, now));
     changes.extend(of_top_ups(last.as_ref(), &grant, now));
-    let mut before = grant.licenses.clone();
-    for part in grant.later.iter().map(|it| grant.clone().at(it.from_ms)) {
-        let (part, start) = (part.0, At::from_ms(part.1));
-        for GrantChange { text, is_loss } in of_part(&before, &part, seconds(start)) {
+    let mut before = grant.clone();
+    for (part, from_ms) in grant.later.iter().map(|it| grant.clone().at(it.from_ms)) {
+        let start = At::from_ms(from_ms);
+        // Just before the start, the earlier part still has what ends with it.
+        let just_before = seconds(At::from_ms(from_ms.saturating_sub(2 * SEAM.ms())));
+        for GrantChange { text, is_loss } in of_part(Some(&before), &part, Some(start), just_before) {
             changes.push(GrantChange::new(is_loss, format!("From {}: {text}", Timestamp(start))));
         }
-        before = part.licenses;
+        before = part;
     }
     changes
+}
+
+/// The top-ups that stay with a license whose pools go to another one.
+fn left_behind(old: &GrantedLicense, before: &GrantClaims) -> Vec<GrantChange> {
+    let meters = before
+        .counts
+        .iter()
+        .filter(|it| it.id == old.id)
+        .flat_map(|it| &it.meters);
+    let of_meter = |(name, meter): (&String, &GrantedCount)| {
+        let lasting =
+            (meter.top_ups.iter()).filter(|it| it.until_ms.is_none_or(|end| end > point(old.expires_at).ms()));
+        let rest = lasting
+            .map(|it| it.amount.saturating_sub(it.used))
+            .fold(0, u64::saturating_add);
+        let text = format!(
+            "{}: the rest of the top-ups of {name}, at most {rest}, stays with {}. To keep it, the vendor must add it to \
+             the new license.",
+            plan_of(old),
+            old.id
+        );
+        (rest > 0).then(|| GrantChange::new(true, text))
+    };
+    meters.filter_map(of_meter).collect()
 }
 
 /// The top-ups that a grant adds to the `last` one.
@@ -75,7 +103,8 @@ fn of_top_ups(last: Option<&GrantClaims>, grant: &GrantClaims, now: UnixSeconds)
             .all_licenses()
             .find(|it| it.id == counts.id)
             .map_or_default(plan_of);
-        for (name, meter) in &counts.meters {
+        let is_limited = |name| (grant.all_licenses()).any(|it| it.id == counts.id && it.limits.contains_key(name));
+        for (name, meter) in counts.meters.iter().filter(|(name, _)| is_limited(*name)) {
             let had = before
                 .and_then(|it| it.meters.get(name))
                 .map_or(&[][..], |it| &it.top_ups);
@@ -95,14 +124,28 @@ fn of_top_ups(last: Option<&GrantClaims>, grant: &GrantClaims, now: UnixSeconds)
     changes
 }
 
-/// What the licenses of a grant change, compared with those from `before`.
-fn of_part(before: &[GrantedLicense], grant: &GrantClaims, now: UnixSeconds) -> Vec<GrantChange> {
-    let (mut changes, mut successors) = (Vec::new(), Vec::new());
+/// What the licenses of a grant change, compared with the `last` one. A later part has a `start`.
+fn of_part(last: Option<&GrantClaims>, grant: &GrantClaims, start: Option<At>, now: UnixSeconds) -> Vec<GrantChange> {
+    let (mut changes, mut successors, before) = (Vec::new(), Vec::new(), last.map_or(&[][..], |it| &it.licenses));
     for old in before {
-        if let Some(new) = successor(old, before, grant, now) {
+        let of_other_plan = || start.and_then(|_| parts::successor(old, before, &grant.licenses));
+        let end = point(old.expires_at);
+        let has_ended = start.is_some_and(|start| end.after(SEAM).after(SEAM) < start);
+        if let Some(new) = successor(old, before, grant, now).or_else(of_other_plan) {
+            let text = format!(
+                "{}: there is a gap. The site has no seats from {} until then.",
+                plan_of(old),
+                Timestamp(end)
+            );
+            changes.extend(has_ended.then(|| GrantChange::new(true, text)));
             changes.extend(of_license(old, new, now, states_each_hour(grant)));
+            changes.extend(
+                last.filter(|_| old.id != new.id)
+                    .into_iter()
+                    .flat_map(|last| left_behind(old, last)),
+            );
             successors.push(&new.id);
-        } else {
+        } else if !has_ended {
             let mut text = format!(
                 "The site loses {} ({}). Report its use first, because later reports leave it out.",
                 plan_of(old),
@@ -248,7 +291,7 @@ fn of_meters(old: &GrantedLicense, new: &GrantedLicense) -> Vec<(bool, String)> 
         .filter(|name| limit(old, name) != limit(new, name))
         .map(|name| {
             let most = |it: &GrantedLicense| {
-                let meter = meters::claims::terms(it).get(name.as_str()).copied();
+                let meter = meter_claims::terms(it).get(name.as_str()).copied();
                 meter.and_then(|meter| Some(meter.allowance_for(it.seats)?.saturating_add(meter.overage)))
             };
             let is_loss = most(new).is_some_and(|new| most(old).is_none_or(|old| new < old));

@@ -11,9 +11,9 @@ use trust::{GRANT_LICENSES_MAX, GrantClaims, IssuerClaims, LaterPart, SigningKey
 use usher_api::http::time::Timestamp;
 use usher_node::signer::{point, seconds};
 
-use crate::fitting::{BYTES_MAX, Fitting, SEAM, bytes};
+use crate::fitting::{BYTES_MAX, Fitting, SEAM, bytes, lasting};
 use crate::lineage::{Request, is_whole};
-use crate::meters::claims::carried_claim;
+use crate::meter_claims::carried_claim;
 use crate::terms::Sold;
 
 /// How long a grant lasts unless the vendor chooses an end. A copy of a site can stay unnoticed for this long.
@@ -69,6 +69,8 @@ impl Issuer<'_> {
         };
         // The site's serial is higher if the vendor's records were restored from a backup.
         let serial = last.map_or(0, |last| last.serial).max(request.claims.serial);
+        let starts = contents.licenses.iter().map(|it| it.starts_at);
+        let mut dates = starts.filter(|at| *at > now).collect();
         let mut claims = GrantClaims {
             cluster: request.claims.cluster.clone(),
             site_key: request.key.kid(),
@@ -77,12 +79,12 @@ impl Issuer<'_> {
             expires_at: seconds(now),
             customer: contents.customer.clone(),
             seen: request.claims.state,
-            licenses: contents.part(&fitting, &contents.licenses)?,
+            licenses: contents.part(&fitting, &contents.licenses, &mut dates)?,
             version: Some(version.get()),
             later: Vec::new(),
             counts: Vec::new(),
         };
-        claims.later = contents.later_parts(&fitting, &claims)?;
+        claims.later = contents.later_parts(&fitting, &claims, dates)?;
         claims.expires_at = claims.all_licenses().map(|it| it.expires_at).max().unwrap_or_default();
         claims.counts = (counts.into_iter())
             .filter(|counts| claims.all_licenses().any(|it| it.id == counts.id))
@@ -98,10 +100,18 @@ impl Issuer<'_> {
 }
 
 impl Contents {
-    fn part(&self, fitting: &Fitting<'_>, sold: &[Sold]) -> Result<Vec<trust::GrantedLicense>> {
+    /// The licenses of one part. If some do not add up, their ends are added to the `dates` of further parts.
+    fn part(
+        &self,
+        fitting: &Fitting<'_>,
+        sold: &[Sold],
+        dates: &mut BTreeSet<At>,
+    ) -> Result<Vec<trust::GrantedLicense>> {
         let (mut fitted, mut licenses) = (fitting.fit(sold), Vec::new());
         for it in &mut fitted {
             licenses.append(&mut it.claims);
+            let clashing = (sold.iter().map(|it| &it.license.terms)).filter(|terms| it.ids.contains(&terms.id));
+            dates.extend(clashing.map(|terms| terms.ends_at).filter(|_| it.obstacle.is_some()));
         }
         for it in fitted {
             if let Some(obstacle) = it.obstacle
@@ -113,21 +123,24 @@ impl Contents {
         Ok(licenses)
     }
 
-    /// A part for each date on which a license starts. A license that was chosen earlier, and for which the grant has no
+    /// A part for each of these dates. A license that was chosen earlier, and for which the grant has no
     /// room, waits for a renewal.
-    fn later_parts(&self, first: &Fitting<'_>, grant: &GrantClaims) -> Result<Vec<LaterPart>> {
-        let starts = self.licenses.iter().map(|it| it.starts_at).filter(|at| *at > first.now);
+    fn later_parts(&self, first: &Fitting<'_>, grant: &GrantClaims, mut dates: BTreeSet<At>) -> Result<Vec<LaterPart>> {
         let (mut last, mut parts) = (grant.clone(), Vec::new());
         let mut size = first.reserved_bytes + bytes(&grant.licenses);
-        for start in BTreeSet::from_iter(starts) {
-            let mut valid = self.licenses.clone();
-            valid.retain(|it| it.license.terms.ends_at > start.after(SEAM));
+        while let Some(earliest) = dates.pop_first() {
+            // Dates within a moment are one, so that no part lacks a license that is about to start.
+            let start = dates
+                .extract_if(..=earliest.after(SEAM), |_| true)
+                .last()
+                .unwrap_or(earliest);
+            let valid = lasting(&self.licenses, start);
             let fitting = Fitting {
                 last: Some(&last),
                 now: start,
                 ..*first
             };
-            let fitted = check_start(&fitting).and_then(|()| self.part(&fitting, &valid));
+            let fitted = check_start(&fitting).and_then(|()| self.part(&fitting, &valid, &mut dates));
             let part = fitted.and_then(|part| {
                 ensure!(
                     size + bytes(&part) <= BYTES_MAX,
@@ -135,7 +148,8 @@ impl Contents {
                 );
                 Ok(part)
             });
-            let is_new = |it: &&Sold| it.starts_at == start && self.new.contains(&it.license.terms.id);
+            let is_new =
+                |it: &&Sold| (earliest..=start).contains(&it.starts_at) && self.new.contains(&it.license.terms.id);
             match (part, self.licenses.iter().find(is_new)) {
                 (Ok(licenses), _) if !licenses.is_empty() => {
                     size += bytes(&licenses);

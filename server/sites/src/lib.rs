@@ -17,6 +17,7 @@ mod fitting;
 mod issue;
 pub mod leaving;
 mod lineage;
+mod meter_claims;
 pub mod meters;
 pub mod notices;
 pub mod offline;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use ledger::Ledger;
 use ledger::catalogue::License;
-use ledger::id::{LicenseId, TopUpId};
+use ledger::id::LicenseId;
 use ledger::site::{CarriedMeter, CarriedTopUp};
 use ledger::time::{At, Span};
 use trust::{GrantClaims, GrantedLicense};
@@ -16,12 +16,12 @@ use usher_node::documents::{self, Stored};
 use usher_node::signer::{point, seconds};
 use usher_reports::sites::at_site;
 
-use crate::fitting::{Fitted, Fitting, SEAM, bytes, plan_of};
+use crate::fitting::{Fitted, Fitting, SEAM, bytes, in_turn, lasting, plan_of};
 use crate::leaving::Earlier;
 use crate::lineage::{OLDEST_VERSION, UPGRADE, root_warning, supported};
 use crate::record::{SiteRecord, site_id};
 use crate::terms::Sold;
-use crate::{expiry, meters, parts, spare_seats, terms};
+use crate::{expiry, meter_claims, meters, parts, spare_seats, terms};
 
 /// The maximum number of notices in a response. More would crowd out the change that they are about.
 const NOTICES_MAX: usize = 20;
@@ -143,9 +143,41 @@ fn fitted<'a>(api: &Api, record: &SiteRecord, last: &'a GrantClaims) -> (Fitting
         now,
         reserved_bytes: bytes(&last.counts),
     };
-    let read = |id: &LicenseId| (api.cluster()).ledger(|ledger| Sold::of(ledger, terms::grantable(ledger, *id)?));
-    let fitted = fitting.fit(&Vec::from_iter(record.licenses.iter().filter_map(read)));
+    let fitted = fitting.fit(&in_turn(&sold(api, record), now));
     (fitting, fitted)
+}
+
+fn sold(api: &Api, record: &SiteRecord) -> Vec<Sold> {
+    let read = |id: &LicenseId| (api.cluster()).ledger(|ledger| Sold::of(ledger, terms::grantable(ledger, *id)?));
+    record.licenses.iter().filter_map(read).collect()
+}
+
+/// Notices about the licenses that the site cannot take on their start.
+fn of_later_starts(sold: &[Sold], last: &GrantClaims, first: &Fitting<'_>) -> Vec<Notice> {
+    let mut notices = Vec::new();
+    for coming in sold
+        .iter()
+        .filter(|it| (first.now..first.until).contains(&it.starts_at))
+    {
+        let (id, now) = (coming.license.terms.id, coming.starts_at);
+        let mut fitted = Fitting { now, ..*first }.fit(&lasting(sold, now)).into_iter();
+        let clash = fitted.find(|it| it.ids.contains(&id) && now > first.now);
+        notices.extend(clash.and_then(|it| {
+            let (start, site, obstacle) = (Timestamp(now), site_name(last), it.obstacle?);
+            let waits = in_turn(sold, first.now)
+                .into_iter()
+                .find(|it| it.license.terms.id == id && it.starts_at > now);
+            let then = waits
+                .as_ref()
+                .map_or_default(|it| format!(" It gets it at {}.", Timestamp(it.starts_at)));
+            Some(Notice {
+                about: it.ids,
+                text: format!("{id} starts at {start}, but {site} cannot get it then: {obstacle:#}.{then}"),
+                is_alert: waits.is_none(),
+            })
+        }));
+    }
+    notices
 }
 
 fn wanted_end(record: &SiteRecord, last: &GrantClaims, now: At) -> At {
@@ -159,16 +191,12 @@ fn certified_until(api: &Api) -> Option<At> {
 
 /// Says that the site lacks top-ups of a license, or spends some that were removed.
 fn changed_top_ups(ledger: &Ledger, license: LicenseId, last: &GrantClaims) -> Option<String> {
-    let granted = (last.counts.iter().filter_map(meters::claims::carried)).find(|it| it.license == license)?;
-    let (now, at) = (ledger.carried_meters(license)?, ledger.at());
+    let granted = (last.counts.iter().filter_map(meter_claims::carried)).find(|it| it.license == license)?;
+    let now = ledger.carried_meters(license)?;
     let differs = |(name, meter): &(&Arc<str>, &CarriedMeter)| {
         let had = granted.meters.get(*name).map_or(&[][..], |it| &it.top_ups);
         let is_new = |it: &CarriedTopUp| had.iter().all(|old| old.reference != it.reference);
-        let is_removed = |old: &CarriedTopUp| {
-            let row = ledger.top_up(license, TopUpId::of(name, &old.reference));
-            row.is_some_and(|it| it.is_removed && it.used < it.amount && it.until.is_none_or(|end| end > at))
-        };
-        meter.top_ups.iter().any(is_new) || had.iter().any(is_removed)
+        meter.top_ups.iter().any(is_new) || meters::removed_rest(ledger, license, name, had) > 0
     };
     let (name, _) = now.meters.iter().find(differs)?;
     Some(format!(
@@ -221,6 +249,7 @@ pub(crate) fn of_site(api: &Api, record: &SiteRecord, last: &GrantClaims) -> Vec
             is_alert: false,
         }));
     }
+    notices.extend(of_later_starts(&sold(api, record), last, &fitting));
     let too_old = api.cluster().ledger(|ledger| too_old(ledger, record, last));
     notices.extend(too_old.map(|text| Notice {
         about: record.licenses.clone(),

@@ -33,7 +33,7 @@ use utoipa::ToSchema;
 
 use crate::issue::{Contents, DEFAULT_LIFE, Issuer};
 use crate::lineage::{Request, is_whole};
-use crate::meters::claims;
+use crate::meter_claims;
 use crate::terms::{NEVER, Sold};
 
 /// The inputs of `usher grant issue --root-key`, with the contents of its files.
@@ -208,7 +208,10 @@ impl Order<'_> {
 /// request has their use.
 fn carried(license: &GrantedLicense, request: &Request, last: Option<&GrantClaims>, now: At) -> Option<CarriedMeters> {
     let id = license.terms.id;
-    let mut earlier = last.into_iter().flat_map(|it| &it.counts).filter_map(claims::carried);
+    let mut earlier = last
+        .into_iter()
+        .flat_map(|it| &it.counts)
+        .filter_map(meter_claims::carried);
     let calendar = earlier.find(|it| it.license == id).map_or_else(
         || Calendar {
             starts: Period::ALL.map(|period| (now, period)).into(),
@@ -220,7 +223,7 @@ fn carried(license: &GrantedLicense, request: &Request, last: Option<&GrantClaim
         },
         |it| it.calendar,
     );
-    let counted: Vec<_> = request.claims.counts.iter().filter_map(claims::counted).collect();
+    let counted: Vec<_> = request.claims.counts.iter().filter_map(meter_claims::counted).collect();
     let meter = |name: &Arc<str>, period: Period| {
         let known = counted.iter().find(|it| it.license == id && it.meter == *name);
         let (from, _) = period.around(calendar.starts.first().map_or(now, |it| it.0), now);

@@ -6,15 +6,17 @@ use std::time::Duration;
 
 use ledger::Ledger;
 use ledger::command::{Command, Proposal};
+use ledger::id::LicenseId;
 use ledger::outcome::Outcome;
 use ledger::site::{GrantPart, PutGrant, PutGrantPart};
 use ledger::time::{At, Span};
-use trust::{GrantClaims, read_grant_unverified};
+use trust::{GrantClaims, GrantedLicense, read_grant_unverified};
 use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
 use usher_node::outbox::Worker;
 
-use crate::{meters, terms};
+use crate::fitting::plan_of;
+use crate::{meter_claims, terms};
 
 const PAUSE: Duration = Duration::from_secs(1);
 
@@ -26,6 +28,7 @@ const LATE_MAX: Span = Span::from_secs(60);
 
 /// The command that installs the part of a grant that applies `now`; `None` if a license's id is malformed.
 pub(crate) fn install(claims: GrantClaims, file: &str, now: At, mut draw: impl FnMut() -> [u8; 16]) -> Option<Command> {
+    let successions = successions(&claims, now);
     let (claims, from) = claims.at(now.ms());
     let licenses = claims.licenses.iter().map(|it| terms::from_claims(it, draw()));
     let put = PutGrantPart {
@@ -38,17 +41,46 @@ pub(crate) fn install(claims: GrantClaims, file: &str, now: At, mut draw: impl F
             from: At::from_ms(from),
             next: claims.later.first().map(|it| At::from_ms(it.from_ms)),
         },
-        meters: claims
-            .counts
-            .iter()
-            .map(meters::claims::carried)
-            .collect::<Option<_>>()?,
+        meters: claims.counts.iter().map(meter_claims::carried).collect::<Option<_>>()?,
+        successions,
     };
     Some(if put.part == GrantPart::default() && put.meters.is_empty() {
         put.grant.into()
     } else {
         Command::PutGrantPart(Box::new(put))
     })
+}
+
+/// The license that continues `old` with another plan: the only one of its product and kind of seat that the `next` part
+/// adds to those from `before`, while it has nothing of the old plan.
+pub(crate) fn successor<'a>(
+    old: &GrantedLicense,
+    before: &[GrantedLicense],
+    next: &'a [GrantedLicense],
+) -> Option<&'a GrantedLicense> {
+    let is_same = |one: &GrantedLicense, other: &GrantedLicense| one.id == other.id || plan_of(one) == plan_of(other);
+    let is_alike =
+        |it: &&GrantedLicense| it.product == old.product && it.activation.is_some() == old.activation.is_some();
+    let mut added = (next.iter().filter(is_alike)).filter(|it| before.iter().all(|known| !is_same(known, it)));
+    let only = added.next().filter(|_| added.next().is_none());
+    only.filter(|_| next.iter().all(|it| !is_same(old, it)))
+}
+
+/// The successions that lead from any part to the one that applies `now`.
+fn successions(claims: &GrantClaims, now: At) -> Vec<(LicenseId, LicenseId)> {
+    let (mut forward, mut back, mut before) = (Vec::new(), Vec::new(), &claims.licenses);
+    let id = |it: &GrantedLicense| it.id.as_str().parse::<LicenseId>().ok();
+    for part in &claims.later {
+        let pair = |old| Some((id(old)?, id(successor(old, before, &part.licenses)?)?));
+        if part.from_ms <= now.ms() {
+            forward.extend(before.iter().filter_map(pair));
+        } else {
+            // This part is installed only if the clock was set back.
+            back.extend(before.iter().filter_map(pair).map(|(old, new)| (new, old)));
+        }
+        before = &part.licenses;
+    }
+    forward.into_iter().chain(back.into_iter().rev()).collect()
 }
 
 /// The warning for a part that the ledger refuses.
@@ -82,7 +114,9 @@ pub async fn run(worker: Worker) {
 async fn install_due(worker: &Worker) -> Result<(), ApiError> {
     let now = worker.now();
     let due = |ledger: &Ledger| {
-        ledger.grant_part().next.filter(|next| *next <= now)?;
+        // The installed part lies in the future after the clock was set back.
+        let GrantPart { from, next } = ledger.grant_part();
+        (now < from || next.is_some_and(|next| next <= now)).then_some(())?;
         Some(ledger.site()?.file.clone())
     };
     let Some(file) = worker.cluster.ledger(due) else {

@@ -21,7 +21,7 @@ use trust::{
 use usher_node::documents::{self, Document, ONLY, Transaction};
 use usher_node::signer::seconds;
 
-use crate::meters::claims::counted_claims;
+use crate::meter_claims::counted_claims;
 
 /// For how many earlier requests a new request includes a proof of continuation, in addition to the request of the
 /// installed grant.
@@ -107,7 +107,7 @@ pub(crate) async fn latest(cluster: &Cluster, id: ClusterId, roots: &RootSet) ->
             root: claim(root),
         },
         continues,
-        counts: cluster.ledger(|ledger| counted_claims(ledger.site_use())),
+        counts: cluster.ledger(counted_claims),
     })
 }
 

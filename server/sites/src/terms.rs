@@ -9,7 +9,7 @@ use ledger::time::{At, Span};
 use trust::{EntitlementValue, GrantedActivation, GrantedLicense as Claims, Holder, NameError};
 use usher_node::signer::{entitlement, offline, point, seconds};
 
-use crate::{meters, units};
+use crate::{meter_claims, units};
 
 /// The end of a license that has none, before it is limited to the grant.
 pub(crate) const NEVER: At = At::from_ms(u64::MAX);
@@ -73,7 +73,7 @@ pub(crate) fn of_license(ledger: &Ledger, license: &License) -> Option<GrantedLi
     let reduced = ledger.seats_lost(license);
     terms.seats = ledger.seat_limit(license)?.regular - reduced.map_or(0, |(_, seats)| seats);
     terms.entitlements.extend(license.entitlements.clone());
-    // The site multiplies an allowance for each seat by itself, so that it falls when extra seats end.
+    // The site multiplies an allowance for each seat, so that it falls when extra seats end.
     let meters = ledger.meters_of(license.id).map(|(name, whole)| {
         let of_plan = ledger.plan_settings(plan.id).meters.get(name).copied();
         let of_plan = of_plan.filter(|_| ledger.agreement(license.id, name, plan.id).is_none());
@@ -158,8 +158,8 @@ pub(crate) fn to_claims(license: &GrantedLicense) -> Result<Claims, NameError> {
         refuses_chosen_fingerprints: settings.refuses_chosen_fingerprints,
         additions: settings.additions.iter().map(units::addition_to_claims).collect(),
         computers_per_user: settings.computers_per_user,
-        meters: meters::claims::periods_claim(&settings.meters),
-        limits: meters::claims::limits_claim(&settings.meters),
+        meters: meter_claims::periods_claim(&settings.meters),
+        limits: meter_claims::limits_claim(&settings.meters),
     })
 }
 
@@ -206,7 +206,7 @@ pub(crate) fn settings(license: &Claims) -> PlanSettings {
         refuses_chosen_fingerprints: license.refuses_chosen_fingerprints,
         additions: license.additions.iter().map(units::addition_from_claims).collect(),
         computers_per_user: license.computers_per_user,
-        meters: meters::claims::terms(license),
+        meters: meter_claims::terms(license),
     }
 }
 

@@ -38,7 +38,9 @@ impl Chargeback {
         if !answer.gaps().is_empty() {
             remark(&format!("warning: {}", gaps(&answer.gaps())));
         } else if answer.complete() == Some(false) {
-            remark("warning: this node lacks a part of the month's history, or sessions were erased");
+            remark(
+                "warning: this node lacks a part of the month's sessions or of its meters' use, or sessions were erased",
+            );
         }
         write(output, self.out.as_ref(), &answer, table(&answer))
     }

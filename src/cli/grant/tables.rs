@@ -1,7 +1,7 @@
 //! Requests, grants and usage reports as tables.
 
 use super::contents::{ActivationDay, Contents, Hour, MeterPeriod, Sender, UnitDay};
-use crate::cli::cells::{cell, end, entitlements, gaps, minute, number, or_unlimited};
+use crate::cli::cells::{cell, entitlements, gaps, minute, number, or_unlimited};
 use crate::cli::meter_flags;
 use crate::cli::output::{Cell, Page, Style};
 use crate::cli::resource::{Column, table};
@@ -77,7 +77,7 @@ const BALANCES: &[Column<SiteMeter>] = &[
     ("HELD", |item| number(item.held())),
     ("LEFT", |item| or_unlimited(item.left())),
     ("OVERAGE", |item| number(item.overage())),
-    ("RESETS", |item| end(item.resets_at())),
+    ("RESETS", |item| minute(item.resets_at())),
     ("LICENSE", |item| cell(item.license())),
 ];
 

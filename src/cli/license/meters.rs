@@ -283,7 +283,8 @@ impl Verb {
 
 /// Says whose figures a list has, if the license is at a site or is a pool.
 async fn remark_on_site(client: &Client, id: &str) {
-    for meter in all_items(client, api::list_meters(id)).await.unwrap_or_default() {
+    let page = client.call(api::list_meters(id)).await;
+    for meter in page.map_or_default(|it| it.items()) {
         let name = meter.name();
         if let Some(at) = meter.counted_at().timestamp() {
             remark(&format!("The site counts {name}, and has reported until {at}."));

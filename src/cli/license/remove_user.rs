@@ -68,7 +68,9 @@ pub(super) async fn run(client: &Client, output: Output, users: &Users) -> Answe
     }
     done.iter().for_each(remark_on_rest);
     if has_later_pools {
-        remark("New pools will deny these names too. `usher license restore-user` undoes the removal.");
+        remark(
+            "New pools of floating seats will deny these names too. `usher license restore-user` undoes the removal.",
+        );
     }
     if names.iter().all(|name| name.contains('@')) {
         remark(

@@ -17,8 +17,8 @@ import { FormDialog } from '../ui/FormDialog';
 import { SaveDialog } from '../ui/SaveDialog';
 import { FileChoice, saveGrant } from './files';
 import { Changes, Inspection, useInspection } from './inspection';
-import { UsageTotals } from './UsageTotals';
 import { ReturningBalances } from './meters';
+import { UsageTotals } from './UsageTotals';
 
 /** Issues a grant and saves its file. */
 export const useIssue = (onDone?: () => void) =>

@@ -60,7 +60,9 @@ impl Ledger {
             }
         }
         let moved = self.meters_moved_by(command);
-        moved.iter().for_each(|license| self.settle_meters(*license));
+        for license in &moved {
+            self.settle_meters(*license);
+        }
         for write in &command.writes {
             let (key, revision) = (write.key, self.meta.seq);
             match write.body.clone() {
@@ -68,7 +70,9 @@ impl Ledger {
                 None => drop(self.documents.remove(key)),
             }
         }
-        moved.iter().for_each(|license| self.follow_calendar(*license));
+        for license in moved {
+            self.follow_calendar(license);
+        }
         Ok(Outcome::Done)
     }
 

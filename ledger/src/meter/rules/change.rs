@@ -114,7 +114,7 @@ impl Ledger {
 
     /// In the first day after a restore, a new top-up may be one that was lost, and clients may have reported its use
     /// already. So it first pays for what the period has used beyond its allowance. Returns that amount.
-    pub(crate) fn pay_for_restored_use(&mut self, license: LicenseId, name: &Arc<str>, most: u64) -> u64 {
+    fn pay_for_restored_use(&mut self, license: LicenseId, name: &Arc<str>, most: u64) -> u64 {
         let Draft { mut account, meter, .. } = self.draft(license, name);
         let allowance = meter
             .and_then(|meter| meter.allowance)

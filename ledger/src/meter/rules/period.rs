@@ -233,6 +233,7 @@ impl Ledger {
             let (from, until) = self.period_around(account.license, account.period, to);
             (account.from, account.until, account.changed_at) = (account.from.min(from), until, to);
             account.days.retain(|day, _| *day <= to.day());
+            self.reopen_periods(&mut account);
             self.meters.put_account(account);
         }
     }

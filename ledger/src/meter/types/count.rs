@@ -42,6 +42,20 @@ impl PeriodCount {
         }
     }
 
+    /// This period with the use of another one added.
+    pub(crate) fn plus(&self, other: &Self) -> Self {
+        let sum = |of: fn(&Self) -> u64| (of(self) + of(other)).min(AMOUNT_MAX);
+        Self {
+            used: sum(|it| it.used),
+            of_allowance: sum(|it| it.of_allowance),
+            of_top_ups: sum(|it| it.of_top_ups),
+            overage: sum(|it| it.overage),
+            charged: sum(|it| it.charged),
+            not_counted: sum(|it| it.not_counted),
+            ..*self
+        }
+    }
+
     pub(crate) fn largest_amount(&self) -> u64 {
         let parts = [self.of_allowance, self.of_top_ups, self.overage, self.charged];
         let others = [self.allowance.unwrap_or(0), self.used, self.not_counted];

@@ -115,9 +115,14 @@ impl Ledger {
         if let Some(row) = self.last_change(id) {
             copy.sales.last_changes.put(row.clone());
         }
-        for account in self.meters.accounts_of(id) {
+        let granted = self.granted_meters(id);
+        if let Some(granted) = granted {
+            copy.granted.meters.put(granted.clone());
+        }
+        let owners = granted.map(|it| it.license).into_iter().chain([id]);
+        for account in owners.flat_map(|owner| self.meters.accounts_of(owner)) {
             copy.meters.put_account(account.clone());
-            for top_up in self.meters.unspent(id, account.id, self.meta.at) {
+            for top_up in self.meters.unspent(account.license, account.id, self.meta.at) {
                 copy.meters.put_top_up(top_up.clone());
             }
         }

@@ -4,7 +4,7 @@ use crate::catalogue::{Dates, License, LicenseStatus};
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Rejection};
-use crate::reject::not_found;
+use crate::reject::{not_allowed, not_found};
 use crate::sale::{Cause, Context, PaidTime, Sale, Seller, Statement, Statements};
 use crate::time::At;
 
@@ -45,6 +45,11 @@ impl Ledger {
         statements: &mut Statements,
         further: &[Statement],
     ) -> Result<(), Rejection> {
+        if further.contains(&Statement::NewPeriod) && self.granted_meters(license.id).is_some() {
+            return Err(not_allowed(
+                "the grant sets the periods of a site's meters; ask the vendor",
+            ));
+        }
         let context = Context {
             now: self.meta.at,
             starts_at: license.starts_at,

@@ -21,7 +21,7 @@ use crate::outcome::{Outcome, Rejection};
 use crate::reject::not_allowed;
 use crate::sale::{Cause, StateLicense, Statement};
 use crate::site::{
-    Allotment, CarriedMeters, GrantPart, GrantedAddition, GrantedLicense, GrantedTerms, NOT_GRANTED, Named, PutGrant,
+    Allotment, GrantPart, GrantedAddition, GrantedLicense, GrantedTerms, NOT_GRANTED, Named, PutGrant, PutGrantPart,
     Site,
 };
 use crate::time::At;
@@ -52,7 +52,7 @@ impl GrantedTerms {
 
 impl GrantedLicense {
     /// Rejects settings that a site could not install, apart from the units. A limited meter needs the license's
-    /// [`CarriedMeters`].
+    /// [`CarriedMeters`](crate::site::CarriedMeters).
     pub fn validate_settings(&self, carries_meters: bool) -> Result<(), Rejection> {
         let settings = &self.settings;
         validate::optional(settings.updates_until.as_ref(), |until| {
@@ -79,15 +79,16 @@ impl GrantedLicense {
 
 impl Ledger {
     pub(crate) fn install_grant(&mut self, grant: &PutGrant) -> Result<Outcome, Rejection> {
-        self.install_part(grant, GrantPart::default(), &[])
+        self.install_part(&PutGrantPart {
+            grant: grant.clone(),
+            part: GrantPart::default(),
+            meters: Vec::new(),
+            successions: Vec::new(),
+        })
     }
 
-    pub(crate) fn install_part(
-        &mut self,
-        grant: &PutGrant,
-        part: GrantPart,
-        meters: &[CarriedMeters],
-    ) -> Result<Outcome, Rejection> {
+    pub(crate) fn install_part(&mut self, put: &PutGrantPart) -> Result<Outcome, Rejection> {
+        let (grant, part, meters) = (&put.grant, put.part, &put.meters);
         self.check_installable(grant, part)?;
         meters.iter().try_for_each(|it| self.check_carried(it))?;
         for granted in &grant.licenses {
@@ -102,9 +103,12 @@ impl Ledger {
         // Nothing may be rejected from here on.
         self.take_calendars(meters);
         let former = self.former_meters();
-        self.fit_into(grant);
+        self.fit_into(grant, &put.successions);
         self.link_meters(&former);
-        meters.iter().for_each(|it| self.take_carried(it));
+        for carried in meters {
+            self.take_carried(carried);
+        }
+        self.forget_old_periods();
         if part == GrantPart::default() {
             self.granted.part.remove(());
         } else {
@@ -113,10 +117,14 @@ impl Ledger {
         Ok(Outcome::Changed { version: grant.serial })
     }
 
-    fn fit_into(&mut self, grant: &PutGrant) {
+    fn fit_into(&mut self, grant: &PutGrant, successions: &[(LicenseId, LicenseId)]) {
         let former_overage = self.site().map_or_default(|site| self.overage_of(&site.allotments));
         // The site's row is removed, so that the old grant does not restrict the changes.
-        let (old, former_plans) = (self.site.remove(()), FormerPlans::of(self));
+        let (mut old, former_plans) = (self.site.remove(()), FormerPlans::of(self));
+        for allotment in old.iter_mut().flat_map(|site| &mut site.allotments) {
+            let follow = |id, &(ended, next): &_| if id == ended { next } else { id };
+            allotment.id = successions.iter().fold(allotment.id, follow);
+        }
         let granted: Vec<_> = grant
             .licenses
             .iter()
@@ -174,7 +182,9 @@ impl Ledger {
     }
 
     fn check_installable(&self, grant: &PutGrant, part: GrantPart) -> Result<(), Rejection> {
-        let is_as_new = |site: &&Site| (site.serial, self.grant_part().from) >= (grant.serial, part.from);
+        // A part that a wrong clock has started gives way to an earlier one.
+        let begun = Some(self.grant_part().from).filter(|from| *from <= self.meta.at);
+        let is_as_new = |site: &&Site| (site.serial, begun) >= (grant.serial, Some(part.from));
         if let Some(site) = self.site().filter(is_as_new) {
             return Err(not_allowed(&format!(
                 "the grant has serial {}, but serial {} is installed; only a newer grant can replace it",

@@ -40,11 +40,13 @@ impl PutGrant {
 /// Install one part of a verified grant, with the state of its meters.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PutGrantPart {
-    /// Its serial and the part's start must be higher than those that are installed.
+    /// Its serial and the part's start must be higher than those that are installed, unless that part lies in the future.
     pub grant: PutGrant,
     pub part: GrantPart,
     /// The meters of all parts. They are left out if an earlier part is installed.
     pub meters: Vec<CarriedMeters>,
+    /// In order: the pools of the first license go to the second, although it has another id and plan.
+    pub successions: Vec<(LicenseId, LicenseId)>,
 }
 
 /// A license in a grant.

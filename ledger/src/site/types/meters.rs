@@ -112,14 +112,14 @@ impl SiteUse {
     /// The most closed periods in one command.
     pub const CLOSED_MAX: usize = 256;
 
-    /// Commands with the same effect, each within [`Self::CLOSED_MAX`].
-    pub fn in_parts(&self) -> impl Iterator<Item = Self> {
-        (0..=self.closed.len() / Self::CLOSED_MAX).map(|part| {
-            let mut rest = self.closed[part * Self::CLOSED_MAX..].iter();
+    /// Commands with the same effect, each with at most `most` closed periods.
+    pub fn in_parts(&self, most: usize) -> impl Iterator<Item = Self> {
+        (0..=self.closed.len() / most).map(move |part| {
+            let mut rest = self.closed[part * most..].iter();
             Self {
                 license: self.license,
                 meter: Arc::clone(&self.meter),
-                closed: rest.by_ref().take(Self::CLOSED_MAX).cloned().collect(),
+                closed: rest.by_ref().take(most).cloned().collect(),
                 open: rest.next().map_or(self.open, |next| next.count),
                 top_ups: self.top_ups.clone(),
             }

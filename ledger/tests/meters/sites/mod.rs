@@ -67,6 +67,7 @@ impl Pair {
         PutGrantPart {
             grant,
             part: GrantPart::default(),
+            successions: Vec::new(),
             meters: vec![carried],
         }
     }
@@ -83,11 +84,16 @@ impl Pair {
 
     /// What a request or a report has.
     fn file(&self) -> Vec<SiteUse> {
-        self.site.ledger.site_use().filter(|it| it.license == GRANTED).collect()
+        self.site
+            .ledger
+            .site_use(usize::MAX)
+            .into_iter()
+            .filter(|it| it.license == GRANTED)
+            .collect()
     }
 
     fn import(&mut self, file: &[SiteUse]) {
-        for part in file.iter().flat_map(SiteUse::in_parts) {
+        for part in file.iter().flat_map(|it| it.in_parts(SiteUse::CLOSED_MAX)) {
             let command = Command::ImportUse(Box::new(SiteUse {
                 license: LICENSE,
                 ..part

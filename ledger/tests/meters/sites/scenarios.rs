@@ -218,6 +218,10 @@ fn only_the_vendor_gives_more_and_nobody_lowers_a_sites_count() {
     let outcomes = [
         pair.site.top_up(5, "own", None),
         pair.site.change(lower.clone()),
+        (pair.site).apply_as(
+            Actor::System,
+            StateLicense::new(LICENSE, None, vec![Statement::NewPeriod]).into(),
+        ),
         pair.vendor.change(lower),
     ];
     assert!(
@@ -256,4 +260,49 @@ fn more_periods_than_one_command_takes_are_each_closed_once() {
     assert_eq!(pair.closed_use(), Vec::from_iter((1..=300).map(|used| (used, 0))));
     pair.renew();
     assert_eq!(pair.file()[0].closed, []);
+}
+
+#[test]
+fn periods_that_do_not_fit_into_a_file_follow_with_the_next_ones() {
+    let mut pair = Pair::granted(limited(500, Period::Day));
+    for amount in 1..=5 {
+        pair.spend(0, amount).unwrap();
+        pair.pass(days(1));
+    }
+    for expected in [&[1, 2][..], &[3, 4], &[5]] {
+        pair.import(&pair.site.ledger.site_use(2));
+        assert_eq!(Vec::from_iter(pair.closed().iter().map(|it| it.used)), expected);
+        let grant = pair.issue();
+        assert!(pair.install(&grant));
+    }
+}
+
+#[test]
+fn a_period_that_a_wrong_clock_has_closed_at_the_site_continues() {
+    let mut pair = Pair::granted(WITH_OVERAGE);
+    pair.spend(0, 130).unwrap();
+    let to = pair.site.at;
+    pair.site.pass(days(40));
+    pair.site.catch_up();
+    let rows = pair.site.ledger.rows().collect();
+    pair.site.begin_epoch(rows, EpochCause::ClockSetBack { to });
+    assert_eq!([pair.spend(0, 21), pair.spend(0, 20)], [Err(FULL), Ok(())]);
+    pair.pass(days(31));
+    pair.renew();
+    assert_eq!(pair.closed_use(), [(150, 50)]);
+}
+
+#[test]
+fn a_part_that_a_wrong_clock_has_started_gives_way_to_the_earlier_one() {
+    let mut pair = Pair::new(MONTHLY);
+    let (mut first, to) = (pair.issue(), pair.site.at);
+    first.part.next = Some(to.after(days(3)));
+    let mut second = first.clone();
+    (second.part.from, second.part.next) = (to.after(days(3)), None);
+    assert!(pair.install(&first));
+    pair.site.pass(days(4));
+    assert!(pair.install(&second) && !pair.install(&first));
+    let rows = pair.site.ledger.rows().collect();
+    pair.site.begin_epoch(rows, EpochCause::ClockSetBack { to });
+    assert!(pair.install(&first) && !pair.install(&first));
 }

@@ -168,7 +168,14 @@ impl Run {
         }
         self.books.retain(|_, it| it[0] > 0);
         if self.is_restored {
-            // Use can be lost, but none is invoiced that did not happen.
+            // Use can be lost, but none is invoiced that did not happen, and the allowance comes first.
+            let is_true = |(from, it): (&At, &Used)| it[1] + it[2] <= self.books[from][0].saturating_sub(ALLOWANCE);
+            assert!(
+                self.invoiced.iter().all(is_true),
+                "{:?} of {:?}",
+                self.invoiced,
+                self.books
+            );
             assert!(self.invoiced.iter().all(|(from, it)| it[0] <= self.books[from][0]));
             return;
         }

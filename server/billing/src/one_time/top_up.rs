@@ -13,6 +13,7 @@ use ledger::id::{LicenseId, PlanId, TopUpId};
 use ledger::meter::{ChangeMeter, MeterChange, TopUp};
 use serde::{Deserialize, Serialize};
 use usher_api::counting::units;
+use usher_licenses::licenses::site_meters::reaches_applications;
 use usher_node::documents::{self, Document, Stored};
 use utoipa::ToSchema;
 
@@ -63,7 +64,7 @@ pub(crate) fn has_effect(ledger: &Ledger, id: LicenseId, meter: &str) -> bool {
     let status = ledger.license(id).map(|license| &license.status);
     status.is_some_and(|status| !matches!(status, LicenseStatus::Revoked { .. }))
         && ledger.meter(id, meter).is_some_and(|meter| meter.allowance.is_some())
-        && (!ledger.is_at_site(id) || ledger.has_meters_at_site(id))
+        && reaches_applications(ledger, id, meter)
 }
 
 /// Returns the latest payments that have added a top-up to a license.

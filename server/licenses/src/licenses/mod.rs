@@ -18,6 +18,7 @@ pub mod pools;
 pub mod recorded_hosts;
 mod replaced_keys;
 pub(crate) mod rotate_key;
+pub mod site_meters;
 pub mod statistics;
 pub(crate) mod status;
 pub(crate) mod temporary;

@@ -54,6 +54,14 @@ fn names(api: &Api) -> BTreeSet<Arc<str>> {
     all.map(|stored| stored.value.name).collect()
 }
 
+/// The names under which a person is a removed user.
+pub fn about(api: &Api, whose: &Whose) -> Vec<Arc<str>> {
+    names(api)
+        .into_iter()
+        .filter(|name| whose.is_person(name, None))
+        .collect()
+}
+
 /// Names to add to the site's removed users, or to take out.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]

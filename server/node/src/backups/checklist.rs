@@ -17,7 +17,7 @@ const STEPS: [(Applies, &str); 9] = [
         "Within a day, repeat the other changes. Licenses that you create again by hand get new keys.",
     ),
     (
-        has_meters,
+        |it| has_meters(it) && it.site().is_none(),
         "Meters: add the lost top-ups again within a day. Invoice each period id of `usher license meter-periods` once, whichever customer it names.",
     ),
     (
@@ -42,7 +42,7 @@ const STEPS: [(Applies, &str); 9] = [
     ),
     (
         |it| it.site().is_some(),
-        "Your grant: run `usher grant renew`, and tell the vendor of the restore, because they must allow the request. Until then, the site has the grant of its backup.",
+        "Your grant: install your latest grant file again. If it has meters, renew it soon: the next grant brings back the use that you had reported.",
     ),
 ];
 

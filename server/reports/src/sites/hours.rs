@@ -29,6 +29,8 @@ pub(super) struct Total {
     /// Each change of the seats in use.
     changes: Vec<(At, i64)>,
     hours: BTreeMap<u32, UsedHour>,
+    /// The starts of hours, each with the peak of one pool. They stand in for erased sessions.
+    pub(super) least: Vec<(At, u32)>,
 }
 
 impl Total {
@@ -67,7 +69,12 @@ impl Total {
     /// of the pools' peaks.
     pub(super) fn hours(mut self, end: At, granted: &GrantedSeats) -> Vec<UsedHour> {
         let mut exceeded = BTreeMap::<u32, u32>::new();
-        for (from, to, seats) in levels(std::mem::take(&mut self.changes), end) {
+        let least = std::mem::take(&mut self.least).into_iter();
+        // The last moment of its hour compares such a peak with the most seats of that hour.
+        let least = least.map(|(start, peak)| (start.after(Span::from_ms(HOUR_MS - 1)).min(end), peak));
+        for (from, to, seats) in
+            levels(std::mem::take(&mut self.changes), end).chain(least.map(|(at, peak)| (at, at, peak)))
+        {
             for hour in Hour::of(from).get()..=Hour::of(to).get() {
                 let used = self.hour(hour);
                 used.peak = used.peak.max(seats);

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use ledger::Ledger;
 use ledger::id::LicenseId;
-use ledger::time::At;
+use ledger::time::{At, Hour};
 use trust::{ActivationDay, UnitDay, UsedDays, UsedHour};
 use usher_analytics::DAY_MS;
 use usher_analytics::history::History;
@@ -12,6 +13,7 @@ use usher_analytics::shared::Sharing;
 use usher_analytics::shared::units::{changes, units};
 use usher_api::http::code::Code;
 use usher_api::http::problem::ApiError;
+use usher_node::personal;
 
 use super::granted_seats::GrantedSeats;
 use super::hours::{Total, levels};
@@ -47,6 +49,10 @@ pub async fn usage_of_pools(
         let has_units = api.cluster().ledger(|ledger| ledger.unit_terms_of(pool).is_some());
         let history = with_sites(api, pool, (Some(from), Some(to)), Needs::Seats).await?;
         let activated = totals.add_activations(api, pool, (from, last)).await?;
+        totals
+            .seats
+            .least
+            .extend(peaks_with_erased(api, pool, (from, last)).await?);
         // A pool without units may have had units earlier, so its records are read too. If there are too many to read,
         // the report is still made.
         let shared = match sharing::read(api, pool, &history, history.period.to != to, &[]).await {
@@ -71,6 +77,27 @@ pub async fn usage_of_pools(
         activations: totals.activations.into_values().collect(),
     };
     Ok((totals.seats.hours(last, granted), days))
+}
+
+/// The hourly peaks of a pool, up to its last erasure. They still have the sessions whose records were erased.
+async fn peaks_with_erased(
+    api: &ReportsApi,
+    pool: LicenseId,
+    (from, last): (At, At),
+) -> Result<Vec<(At, u32)>, ApiError> {
+    let read = |ledger: &Ledger| Some((personal::erased_at(ledger, pool)?, ledger.usage_open(pool).cloned()));
+    let Some((erased_at, open)) = api.cluster().ledger(read) else {
+        return Ok(Vec::new());
+    };
+    let hours = Hour::of(from)..Hour::new(Hour::of(last.min(erased_at)).get() + 1);
+    let file = api.cluster().latest_history().await.map_err(ApiError::internal)?;
+    let closed = file.usage(pool, hours.clone(), usize::MAX).await;
+    let all = closed.map_err(ApiError::internal)?.into_iter().chain(open);
+    // An hour without a call can be one of an outage.
+    let used = all.filter(|it| hours.contains(&it.hour) && it.grants + it.renewals > 0);
+    Ok(used
+        .map(|it| (At::from_ms(u64::from(it.hour.get()) * 3_600_000), it.peak))
+        .collect())
 }
 
 impl Totals {

@@ -16,6 +16,7 @@ use usher_api::http::time::Timestamp;
 
 use super::pools::{Pool, pool, reductions};
 use crate::changes::{GrantChange, is_uncovered, names};
+use crate::meters::removed_top_ups;
 
 const TOO_LARGE: &str =
     "What the pools lose is not known, because this node has too little spare memory to try the grant.";
@@ -71,6 +72,9 @@ fn seats_in_use(ledger: &Ledger, pool: LicenseId) -> u32 {
 
 fn run(mut ledger: Ledger, install: Command, now: At) -> Preview {
     let before: Vec<_> = ledger.licenses(None).filter_map(|it| Before::of(&ledger, it)).collect();
+    let last = ledger
+        .site()
+        .and_then(|site| trust::read_grant_unverified(&site.file).ok());
     let entry = Entry {
         at: now,
         proposals: vec![Proposal::by_system(install)],
@@ -79,7 +83,9 @@ fn run(mut ledger: Ledger, install: Command, now: At) -> Preview {
     if let Some(Outcome::Rejected(why)) = ledger.apply(&entry).pop().map(|it| it.outcome) {
         return Err(ApiError::from(why).detail().to_owned());
     }
-    Ok(compare(&before, &ledger))
+    let mut changes = compare(&before, &ledger);
+    changes.extend(last.iter().flat_map(|last| removed_top_ups(&ledger, last)));
+    Ok(changes)
 }
 
 fn compare(before: &[Before], after: &Ledger) -> Vec<GrantChange> {

@@ -122,8 +122,9 @@ pub(super) async fn install_grant(
     let before = api.cluster().ledger(pools);
     let part = api.cluster().ledger(Ledger::grant_part);
     if request::installed(api.cluster()) != Some(claims.clone().at(part.from.ms()).0) {
-        let command = install(&api, &claims, &file, now)?;
         dates::step_to(&api, now).await?;
+        api.cluster().barrier().await?;
+        let command = install(&api, &claims, &file, api.cluster().ledger(Ledger::at))?;
         caller.change(&api, &body.bytes, command).await?;
     }
     let mut installed = shown(&api).await;

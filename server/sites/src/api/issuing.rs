@@ -6,6 +6,7 @@ use ledger::Ledger;
 use ledger::catalogue::LicenseStatus;
 use ledger::id::LicenseId;
 use ledger::sharing::Tenure;
+use ledger::site::SiteUse;
 use ledger::time::At;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
@@ -27,10 +28,11 @@ use super::file::{SiteFile, impossible, invalid};
 use super::list::{Known, Site};
 use super::usage::REPORT_BYTES_MAX;
 use crate::changes::{self, GrantChange};
+use crate::fitting::in_turn;
 use crate::issue::{Contents, DEFAULT_LIFE, Issuer};
 use crate::leaving::{end_in, why_not_free};
 use crate::lineage::{Divergence, Request, root_warning};
-use crate::meters::vendor;
+use crate::meters::{self, vendor};
 use crate::notices;
 use crate::record::{Refused, SiteRecord, site_id};
 use crate::terms::{Sold, active, grantable};
@@ -132,6 +134,8 @@ pub(super) async fn preview_grant(
     let mut changes = changes::between(Some(&before.grant), &after.grant, case.now);
     changes.extend(api.cluster().ledger(|ledger| case.left_out(ledger, &before, &after)));
     changes.extend(case.unknown_grant());
+    let removed = |ledger: &Ledger| Some(meters::removed_top_ups(ledger, &case.known.as_ref()?.grant));
+    changes.extend(api.cluster().ledger(removed).into_iter().flatten());
     changes.extend(case.is_restored().then(|| GrantChange::new(false, RESTORED.to_owned())));
     let grant = trust::read_grant_unverified(&after.grant).map_err(ApiError::internal)?;
     for granted in &grant.licenses {
@@ -140,8 +144,10 @@ pub(super) async fn preview_grant(
             .ledger(|ledger| vendor::left_out(ledger, &after.licenses, granted, &grant));
         changes.extend(texts.into_iter().map(|text| GrantChange::new(false, text)));
     }
-    let gifts = notices::gifts(&api, &after, &grant).into_iter();
-    changes.extend(gifts.map(|text| GrantChange::new(false, text)));
+    let counted = case.counted(&before, &after)?;
+    let mut texts = api.cluster().ledger(|ledger| vendor::closed_here(ledger, &counted));
+    texts.extend(notices::gifts(&api, &after, &grant));
+    changes.extend(texts.into_iter().map(|text| GrantChange::new(false, text)));
     Ok(Answer(GrantPreview { changes }))
 }
 
@@ -334,18 +340,22 @@ impl<'a> Case<'a> {
         if !self.request.claims.counts.is_empty() {
             let mut tried = record.clone();
             self.grant(&mut tried, new)?;
-            let counted = self.api.cluster().ledger(|ledger| {
-                let mut licenses = record.held();
-                licenses.retain(|id| ledger.has_meters_at_site(*id));
-                // A restore of this cluster can have lost that it has handed them over.
-                if self.request.claims.serial > self.known.as_ref().map_or(0, |known| known.grant.serial) {
-                    licenses.extend(tried.held());
-                }
-                vendor::checked(ledger, &self.request.claims.counts, &licenses)
-            });
-            vendor::import(self.api, counted.map_err(invalid)?).await?;
+            vendor::import(self.api, self.counted(&record, &tried)?).await?;
         }
         self.grant(&mut record, new)
+    }
+
+    /// The request's counts for the licenses that the site has `before` its new grant.
+    fn counted(&self, before: &SiteRecord, after: &SiteRecord) -> Result<Vec<SiteUse>, ApiError> {
+        self.api.cluster().ledger(|ledger| {
+            let mut licenses = before.held();
+            licenses.retain(|id| ledger.has_meters_at_site(*id));
+            // A restore of this cluster can have lost that it has handed them over.
+            if self.request.claims.serial > self.known.as_ref().map_or(0, |known| known.grant.serial) {
+                licenses.extend(after.held());
+            }
+            vendor::checked(ledger, &self.request.claims.counts, &licenses).map_err(invalid)
+        })
     }
 
     /// Signs the grant into `record`, and returns the transaction that stores it. `new` is `None` if the site fetches
@@ -390,7 +400,7 @@ impl<'a> Case<'a> {
             if !held.contains(&license) {
                 (cluster.ledger(|ledger| vendor::check_settled(ledger, license))).map_err(impossible)?;
             }
-            cluster.ledger(|ledger| vendor::hand_over(ledger, license, &mut transaction));
+            cluster.ledger(|ledger| vendor::hand_over(ledger, license, &grant, &mut transaction));
         }
         Ok(transaction)
     }
@@ -500,10 +510,10 @@ fn contents(ledger: &Ledger, ids: &[LicenseId], before: &[LicenseId], until: At)
     }
     Ok(Contents {
         customer: customer.name.to_string(),
-        licenses: licenses
-            .iter()
-            .filter_map(|license| Sold::of(ledger, license))
-            .collect(),
+        licenses: in_turn(
+            &Vec::from_iter(licenses.iter().filter_map(|it| Sold::of(ledger, it))),
+            ledger.at(),
+        ),
         meters: ids.iter().filter_map(|id| ledger.carried_meters(*id)).collect(),
         new: ids.iter().filter(|id| !before.contains(id)).copied().collect(),
         version: ledger.cluster_version(),

@@ -31,7 +31,7 @@ use super::list::{Known, Site};
 use super::pools::NO_GRANT;
 use crate::changes::states_each_hour;
 use crate::lineage::AHEAD_MAX;
-use crate::meters::claims::counted_claims;
+use crate::meter_claims::counted_claims;
 use crate::meters::vendor;
 use crate::request;
 use crate::view::UsageSummary;
@@ -111,7 +111,7 @@ pub(super) async fn report_site_usage(
         gaps: (gaps.iter().filter(|_| is_exact))
             .map(|gap| [gap.from.0, gap.to.0].map(seconds))
             .collect(),
-        counts: api.cluster().ledger(|ledger| counted_claims(ledger.site_use())),
+        counts: api.cluster().ledger(counted_claims),
     };
     let file = trust::sign_usage(api.signer().key(), &claims);
     let file = file.map_err(|error| ApiError::field("from", format!("{error}; choose a later time")))?;

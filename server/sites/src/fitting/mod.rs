@@ -160,11 +160,19 @@ impl Fitting<'_> {
         Some(fitted)
     }
 
-    /// Lets a license last as long as the `coming` ones of its plan continue it, with the seats and units that both
+    /// Lets a license last as long as the `coming` ones continue it, with the seats and units that both
     /// have. So no session, loan or offline grace ends when this year's license gives way to next year's.
     fn continued(&self, mut sum: GrantedLicense, coming: &[&Sold]) -> GrantedLicense {
         let (mut end, mut following) = (sum.terms.ends_at, Vec::new());
-        for it in coming.iter().filter(|it| name(&it.license) == name(&sum)) {
+        let of_plan = |it: &&&Sold| name(&it.license) == name(&sum);
+        // The site moves the pools to another plan only if there is no choice.
+        let is_next = |it: &&&Sold| {
+            let (own, settings) = (&it.license.terms, &it.license.settings);
+            (own.product.code == sum.terms.product.code && it.starts_at.after(SEAM) >= sum.terms.ends_at)
+                && settings.activation.is_some() == sum.settings.activation.is_some()
+        };
+        let is_only = coming.iter().filter(is_next).count() == 1 && !coming.iter().any(|it| of_plan(&it));
+        for it in coming.iter().filter(|it| of_plan(it) || (is_only && is_next(it))) {
             if it.starts_at <= end.after(SEAM) && it.license.terms.ends_at > sum.terms.ends_at {
                 end = end.max(it.license.terms.ends_at);
                 following.push(it.license.clone());
@@ -178,6 +186,7 @@ impl Fitting<'_> {
         following.truncate(1);
         following[0].terms.ends_at = end;
         following[0].settings.additions.clear();
+        following[0].settings.meters.clone_from(&sum.settings.meters);
         let additions = std::mem::take(&mut sum.settings.additions);
         let mut continued = within(sum.clone(), add_up(&sum, &following, self.until));
         continued.settings.additions.splice(..0, additions);
@@ -215,6 +224,30 @@ impl Fitting<'_> {
         };
         granted.into_iter().filter_map(reduced).collect()
     }
+}
+
+/// Lets a license that starts later wait for the end of an earlier one to which it cannot be added.
+pub(crate) fn in_turn(sold: &[Sold], now: At) -> Vec<Sold> {
+    let start_of = |own: &Sold| {
+        let clashes = |other: &&Sold| {
+            (other.starts_at < own.starts_at && other.license.terms.ends_at < own.license.terms.ends_at)
+                && name(&other.license) == name(&own.license)
+                && check_alike(&[other.license.clone(), own.license.clone()], true).is_err()
+        };
+        let earlier = sold.iter().filter(|_| own.starts_at > now).filter(clashes);
+        earlier.map(|it| it.license.terms.ends_at).fold(own.starts_at, At::max)
+    };
+    let deferred = |it: &Sold| Sold {
+        starts_at: start_of(it),
+        license: it.license.clone(),
+    };
+    sold.iter().map(deferred).collect()
+}
+
+/// The licenses that do not end by a later part's start.
+pub(crate) fn lasting(sold: &[Sold], start: At) -> Vec<Sold> {
+    let lasts = |it: &&Sold| it.license.terms.ends_at > start.after(SEAM);
+    sold.iter().filter(lasts).cloned().collect()
 }
 
 /// Returns the `last` granted license with the id and the end dates of the `present` one. Its seats and units never

@@ -1,19 +1,23 @@
-//! Meters between a vendor and its sites. The ledger has the rules; `claims` converts for the files, `vendor` hands a
-//! license's meters over and imports their counts, and this file shows them on both sides.
+//! Meters between a vendor and its sites. The ledger has the rules; `vendor` hands a license's meters over and imports
+//! their counts, and this file shows them on both sides.
 
-pub(crate) mod claims;
 pub(crate) mod vendor;
 
 use ledger::Ledger;
-use ledger::catalogue::Plan;
-use ledger::id::LicenseId;
+use ledger::id::{LicenseId, TopUpId};
 use ledger::meter;
+use ledger::site::{CarriedMeters, CarriedTopUp};
 use serde::Serialize;
+use trust::GrantClaims;
 use usher_api::http::id::{self, Id};
 use usher_api::http::meter::Balance;
 use usher_api::http::time::Timestamp;
 use usher_api::time_zone;
+use usher_licenses::licenses::pools;
 use utoipa::ToSchema;
+
+use crate::changes::GrantChange;
+use crate::meter_claims;
 
 /// A meter of a granted license, for all pools together.
 #[derive(Serialize, ToSchema)]
@@ -53,13 +57,42 @@ impl SiteMeter {
     }
 }
 
-/// At a site: a warning for each meter of which at most a fifth is left. A top-up has to cross the air gap.
+/// What was left of those of a grant's top-ups that have been removed since.
+pub(crate) fn removed_rest(ledger: &Ledger, license: LicenseId, meter: &str, granted: &[CarriedTopUp]) -> u64 {
+    let rows = (granted.iter()).filter_map(|it| ledger.top_up(license, TopUpId::of(meter, &it.reference)));
+    let removed = rows.filter(|it| it.is_removed && it.until.is_none_or(|end| end > ledger.at()));
+    removed.map(|it| it.amount - it.used).fold(0, u64::saturating_add)
+}
+
+/// The losses by the top-ups of the `last` grant that this ledger has removed.
+pub(crate) fn removed_top_ups(ledger: &Ledger, last: &GrantClaims) -> Vec<GrantChange> {
+    let mut changes = Vec::new();
+    for CarriedMeters { license, meters, .. } in last.counts.iter().filter_map(meter_claims::carried) {
+        for (name, meter) in meters {
+            if let rest @ 1.. = removed_rest(ledger, license, &name, &meter.top_ups) {
+                let text = format!("The site loses {rest} {name}, because top-ups of {license} were removed.");
+                changes.push(GrantChange::new(true, text));
+            }
+        }
+    }
+    changes
+}
+
+/// At a site: a warning for each meter of which at most a fifth is left, because a top-up has to cross the air gap. It
+/// ends a week after the meter's last use.
 pub fn running_low(ledger: &Ledger) -> Vec<String> {
     let mut warnings = Vec::new();
     for allotment in ledger.site().into_iter().flat_map(|site| &site.allotments) {
-        let code = |plan: &Plan| Some(format!("{}:{}", ledger.product(plan.product)?.code, plan.code));
-        let plan = ledger.plan(allotment.plan).and_then(code).unwrap_or_default();
-        warnings.extend(balances(ledger, allotment.id).filter_map(|it| low(ledger, &plan, &it)));
+        let plan = pools::plan_code(ledger, allotment.plan);
+        let is_in_use = |it: &meter::Balance| {
+            let days = ledger.meter_account(allotment.id, &it.meter).map(|it| &it.days);
+            days.is_some_and(|days| days.keys().any(|day| day + 7 >= ledger.at().day()))
+        };
+        warnings.extend(
+            balances(ledger, allotment.id)
+                .filter(is_in_use)
+                .filter_map(|it| low(ledger, &plan, &it)),
+        );
     }
     warnings
 }

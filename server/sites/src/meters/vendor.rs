@@ -5,28 +5,20 @@ use std::collections::BTreeSet;
 use anyhow::{Result, anyhow, ensure};
 use ledger::Ledger;
 use ledger::command::{Command, Proposal};
-use ledger::document::Collection;
 use ledger::id::LicenseId;
 use ledger::outcome::Outcome;
-use ledger::site::{METERS_AT_SITE, SiteUse};
-use serde::{Deserialize, Serialize};
+use ledger::site::SiteUse;
 use trust::{GrantClaims, GrantedLicense, ReportedCount};
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
-use usher_node::documents::{self, Document, Transaction};
+use usher_api::http::time::Timestamp;
+use usher_licenses::licenses::site_meters::MetersAtSite;
+use usher_node::documents::Transaction;
 use usher_reports::sites::at_site::{at_site, at_site_id};
 
-use super::claims;
 use crate::lineage::is_whole;
+use crate::meter_claims;
 use crate::terms::active;
-
-/// The marker of a license whose meters a site counts, stored under the license's id.
-#[derive(Serialize, Deserialize)]
-struct MetersAtSite {}
-
-impl Document for MetersAtSite {
-    const COLLECTION: Collection = METERS_AT_SITE;
-}
 
 /// The licenses whose meters a grant carries.
 pub(crate) fn carried_by(grant: &GrantClaims) -> Vec<LicenseId> {
@@ -39,9 +31,16 @@ pub(crate) fn carried_by(grant: &GrantClaims) -> Vec<LicenseId> {
 
 /// Lets a license's site count its meters. Each grant repeats this, because the ledger then opens the meters that are
 /// new.
-pub(crate) fn hand_over(ledger: &Ledger, license: LicenseId, transaction: &mut Transaction) {
-    let stored = documents::get::<MetersAtSite>(ledger, at_site_id(license));
-    transaction.put(at_site_id(license), stored.map(|it| it.revision), &MetersAtSite {});
+pub(crate) fn hand_over(ledger: &Ledger, license: LicenseId, grant: &GrantClaims, transaction: &mut Transaction) {
+    let (id, stored) = (license.to_string(), MetersAtSite::of(ledger, license));
+    let granted = grant.all_licenses().filter(|it| it.id.as_str() == id);
+    let limited = BTreeSet::from_iter(granted.flat_map(|it| it.limits.keys().cloned()));
+    let limited = Vec::from_iter(limited);
+    transaction.put(
+        at_site_id(license),
+        stored.map(|it| it.revision),
+        &MetersAtSite { limited },
+    );
 }
 
 /// Ends a license's time at its site. Its meters resume from the last imported count.
@@ -49,7 +48,7 @@ pub(crate) fn take_back(ledger: &Ledger, license: LicenseId, transaction: &mut T
     if let Some(marker) = at_site(ledger, license) {
         transaction.delete(&marker);
     }
-    if let Some(marker) = documents::get::<MetersAtSite>(ledger, at_site_id(license)) {
+    if let Some(marker) = MetersAtSite::of(ledger, license) {
         transaction.delete(&marker);
     }
 }
@@ -69,7 +68,7 @@ pub(crate) fn check_settled(ledger: &Ledger, license: LicenseId) -> Result<()> {
 /// Checks the counts of a site's file, and returns those of `licenses`. The others have returned from the site.
 pub(crate) fn checked(ledger: &Ledger, counts: &[ReportedCount], licenses: &[LicenseId]) -> Result<Vec<SiteUse>> {
     let (mut parts, mut seen) = (Vec::new(), BTreeSet::new());
-    for counted in counts.iter().filter_map(claims::counted) {
+    for counted in counts.iter().filter_map(meter_claims::counted) {
         let (license, meter) = (counted.license, &counted.meter);
         ensure!(
             seen.insert((license, meter.clone())),
@@ -78,7 +77,7 @@ pub(crate) fn checked(ledger: &Ledger, counts: &[ReportedCount], licenses: &[Lic
         if licenses.contains(&license)
             && (ledger.meter(license, meter).is_some() || ledger.meter_account(license, meter).is_some())
         {
-            parts.extend(counted.in_parts());
+            parts.extend(counted.in_parts(SiteUse::CLOSED_MAX));
         }
     }
     for part in &parts {
@@ -86,6 +85,29 @@ pub(crate) fn checked(ledger: &Ledger, counts: &[ReportedCount], licenses: &[Lic
         ledger.check_use(part).map_err(refusal)?;
     }
     Ok(parts)
+}
+
+/// After a restore that has lost a hand-over, this cluster has closed periods that were the site's. Says what the site
+/// has counted in them.
+pub(crate) fn closed_here(ledger: &Ledger, counted: &[SiteUse]) -> Vec<String> {
+    let mut texts = Vec::new();
+    for SiteUse {
+        license, meter, closed, ..
+    } in counted.iter().filter(|it| !ledger.has_meters_at_site(it.license))
+    {
+        let open_from = ledger.meter_account(*license, meter).map_or_default(|it| it.from);
+        let skipped = closed.iter().map(|it| it.count).filter(|it| it.from < open_from);
+        texts.extend(skipped.map(|it| {
+            format!(
+                "This cluster has lost that {license} is at the site, and cannot import its period of {meter} from {}. \
+                 Invoice the site's figures instead: {} used, of which {} is overage.",
+                Timestamp(it.from),
+                it.used,
+                it.overage
+            )
+        }));
+    }
+    texts
 }
 
 /// Imports checked counts. Repeating this changes nothing.

@@ -18,7 +18,7 @@ use crate::time::{At, Span};
 const AHEAD_MAX: Span = Span::from_days(2);
 
 /// A command closes at most one period for each day, and this many more that grants have ended early.
-const SHORT_PERIODS_MAX: u64 = 16;
+const SHORT_PERIODS_MAX: u64 = 4;
 
 impl Ledger {
     /// Whether a site counts the meters of a license.

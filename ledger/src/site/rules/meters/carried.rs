@@ -10,8 +10,12 @@ use crate::meter::{HoldEnd, METER_NAME_FORM, MeterAccount, Meters, Source, TopUp
 use crate::outcome::Rejection;
 use crate::reject::not_allowed;
 use crate::sharing::is_simple_name;
-use crate::site::{CarriedMeter, CarriedMeters, CarriedTopUp, GrantedMeters};
+use crate::site::{CarriedMeter, CarriedMeters, CarriedTopUp, GrantedMeters, SitePeriods};
+use crate::time::Span;
 use crate::validate::{self, invalid};
+
+/// How long a site reports a closed period of a license that it no longer has. That is longer than a yearly renewal.
+const LEFT_KEPT_FOR: Span = Span::from_days(400);
 
 /// The meters before a grant changes plans and pools.
 pub(in crate::site) struct FormerMeters {
@@ -51,14 +55,18 @@ impl Ledger {
             let row = self.granted.meters.get(license).cloned();
             let (plan, last_terms) = row.map_or((None, Some(Meters::new())), |it| (it.plan, it.last_terms));
             let spenders: Vec<_> = self.spenders_of(license).collect();
-            spenders.iter().for_each(|it| self.update_periods(*it));
+            for spender in &spenders {
+                self.update_periods(*spender);
+            }
             self.granted.meters.put(GrantedMeters {
                 license,
                 calendar,
                 plan,
                 last_terms,
             });
-            spenders.iter().for_each(|it| self.follow_calendar(*it));
+            for spender in spenders {
+                self.follow_calendar(spender);
+            }
         }
     }
 
@@ -129,16 +137,31 @@ impl Ledger {
         self.update_periods(*license);
     }
 
+    /// No grant confirms the periods of a license that has left, so they are deleted by their age.
+    pub(in crate::site) fn forget_old_periods(&mut self) {
+        let has_left =
+            |row: &&SitePeriods| (self.granted.meters.get(row.license)).is_some_and(|it| it.last_terms.is_some());
+        for mut row in self
+            .granted
+            .periods
+            .iter()
+            .filter(has_left)
+            .cloned()
+            .collect::<Vec<_>>()
+        {
+            (row.closed).retain(|it| self.meta.at.since(it.count.until) < LEFT_KEPT_FOR);
+            self.granted.periods.put(row);
+        }
+    }
+
     fn take_top_ups(&mut self, license: LicenseId, meter: &Arc<str>, top_ups: &[CarriedTopUp]) {
         let unspent = self.meters.unspent(license, MeterId::of(meter), self.meta.at);
         let mut removed: BTreeSet<_> = unspent.map(|it| it.id).collect();
         for carried in top_ups {
             let id = TopUpId::of(meter, &carried.reference);
             removed.remove(&id);
-            let (used, held) = match self.top_up(license, id) {
-                Some(known) => (known.used, known.held),
-                None => (self.pay_for_restored_use(license, meter, carried.amount), 0),
-            };
+            // Unlike at a vendor, a top-up never pays for restored use here: the vendor may have invoiced that as overage.
+            let (used, held) = self.top_up(license, id).map_or((0, 0), |it| (it.used, it.held));
             let amount = carried.amount.max(used + held);
             self.meters.put_top_up(TopUp {
                 license,

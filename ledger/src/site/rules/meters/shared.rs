@@ -32,7 +32,7 @@ impl Ledger {
 
     /// Whether the accounts of a license only say what it has used as a pool.
     pub(crate) fn only_tallies(&self, license: LicenseId) -> bool {
-        self.has_granted_meters() && self.license(license).is_some()
+        self.granted.meters.len() > 0 && self.license(license).is_some()
     }
 
     /// The licenses whose holds an account can pay.
@@ -91,15 +91,36 @@ impl Ledger {
         sums
     }
 
+    /// Whether a pool may have used meters after this time that [`Self::use_of_pool`] lacks, because they were used
+    /// before a grant carried them, or too long ago.
+    pub fn lacks_use_since(&self, pool: LicenseId, from: At) -> bool {
+        let mut days = (self.granted.days).range((pool, Hour::default())..=(pool, Hour::new(u32::MAX)));
+        let known = self.use_of_pool(pool, At::default(), At::MAX);
+        let lacks = |it: &MeterAccount| it.total > known.get(&it.name).copied().unwrap_or(0);
+        days.next().is_none_or(|first| day_of(from) <= first.day) && self.meters.accounts_of(pool).any(lacks)
+    }
+
     /// Keeps a closed period of a granted license for its vendor.
     pub(crate) fn keep_closed(&mut self, ended: &Draft) {
         let closed = self.closed_count(ended);
         let mut row = self.site_periods(&ended.account);
-        // A clock that was set back passes the same periods again.
         row.closed.retain(|it| it.count.from < closed.count.from);
         row.closed
             .drain(..row.closed.len().saturating_sub(SitePeriods::MAX - 1));
         row.closed.push(closed);
+        self.granted.periods.put(row);
+    }
+
+    /// After the clock was set back: adds the periods that the wrong date has closed to the open one. The vendor takes
+    /// only one period with each start.
+    pub(crate) fn reopen_periods(&mut self, account: &mut MeterAccount) {
+        let Some(mut row) = self.granted.periods.get((account.license, account.id)).cloned() else {
+            return;
+        };
+        for closed in row.closed.extract_if(.., |it| it.count.until > self.meta.at) {
+            account.from = account.from.min(closed.count.from);
+            account.raise_to(&account.count().plus(&closed.count));
+        }
         self.granted.periods.put(row);
     }
 
@@ -127,34 +148,46 @@ impl Ledger {
         })
     }
 
-    /// Whether a grant has carried the meters of any license.
-    pub fn has_granted_meters(&self) -> bool {
-        self.granted.meters.len() > 0
-    }
-
     /// What this site has counted of each meter, for its vendor. A license that the grant has dropped is included,
     /// because the vendor resumes from its last count.
-    pub fn site_use(&self) -> impl Iterator<Item = SiteUse> {
-        let accounts = (self.granted.meters.iter()).flat_map(|it| self.meters.accounts_of(it.license));
-        accounts.map(|account| {
-            let (open, ended) = self.draft_now(account.license, &account.name);
-            let (open, mut closed) = (open.account.count(), self.site_periods(account).closed);
-            closed.retain(|it| it.count.from < account.from.min(open.from));
-            closed.extend(
-                ended
-                    .map(|it| self.closed_count(&it))
-                    .filter(|it| it.count.from < open.from),
-            );
-            let top_ups = self.top_ups_of(account.license, None);
-            let used = top_ups.filter(|it| it.meter == account.name && it.used > 0);
-            SiteUse {
-                license: account.license,
-                meter: Arc::clone(&account.name),
-                closed,
-                open,
-                top_ups: used.map(|it| (Arc::clone(&it.reference), it.used)).collect(),
+    ///
+    /// With more than `most` closed periods, those that a grant has confirmed are left out. If that is not enough, a
+    /// meter's count ends early, and continues after the next grant.
+    pub fn site_use(&self, most: usize) -> Vec<SiteUse> {
+        let accounts = || (self.granted.meters.iter()).flat_map(|it| self.meters.accounts_of(it.license));
+        let is_too_much = |all: &[SiteUse]| all.iter().map(|it| it.closed.len()).sum::<usize>() > most;
+        let mut all: Vec<_> = accounts().map(|account| self.use_of(account)).collect();
+        if is_too_much(&all) {
+            for (counted, account) in all.iter_mut().zip(accounts()) {
+                let confirmed = self.site_periods(account).confirmed;
+                counted.closed.retain(|it| it.count.from >= confirmed);
             }
-        })
+        }
+        if is_too_much(&all) {
+            let each = (most / all.len()).max(1);
+            all = all.iter().filter_map(|it| it.in_parts(each).next()).collect();
+        }
+        all
+    }
+
+    fn use_of(&self, account: &MeterAccount) -> SiteUse {
+        let (open, ended) = self.draft_now(account.license, &account.name);
+        let (open, mut closed) = (open.account.count(), self.site_periods(account).closed);
+        closed.retain(|it| it.count.from < account.from.min(open.from));
+        closed.extend(
+            ended
+                .map(|it| self.closed_count(&it))
+                .filter(|it| it.count.from < open.from),
+        );
+        let top_ups = self.top_ups_of(account.license, None);
+        let used = top_ups.filter(|it| it.meter == account.name && it.used > 0);
+        SiteUse {
+            license: account.license,
+            meter: Arc::clone(&account.name),
+            closed,
+            open,
+            top_ups: used.map(|it| (Arc::clone(&it.reference), it.used)).collect(),
+        }
     }
 }
 

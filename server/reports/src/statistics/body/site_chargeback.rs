@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use ledger::Ledger;
 use ledger::catalogue::License;
-use ledger::site::PoolDay;
 use ledger::time::At;
 use serde::Serialize;
 use usher_analytics::shared::chargeback::Account;
@@ -119,7 +118,7 @@ impl SiteChargeback {
 
     /// Adds what a pool has used of the meters.
     pub(in crate::statistics) fn add_meters(&mut self, ledger: &Ledger, pool: ChargedPool, (from, to): (At, At)) {
-        self.complete &= !ledger.has_granted_meters() || ledger.at().since(from) < PoolDay::KEPT_FOR;
+        self.complete &= !ledger.lacks_use_since(pool.license.0, from);
         let used = ledger.use_of_pool(pool.license.0, from, to).into_iter();
         let used: BTreeMap<_, _> = used.map(|(name, used)| (name.to_string(), used)).collect();
         self.meters

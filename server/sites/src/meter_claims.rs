@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::Result;
+use ledger::Ledger;
 use ledger::meter::{Meter, Meters, Period, PeriodCount};
 use ledger::sale::PaidTime;
 use ledger::site::{Calendar, CarriedMeter, CarriedMeters, CarriedTopUp, ClosedCount, SiteUse};
@@ -11,6 +12,9 @@ use trust::{
     ClosedPeriod, CountedPeriod, GrantedCount, GrantedCounts, GrantedLicense, GrantedTopUp, MeterLimit, MeterPeriod,
     PeriodStart, ReportedCount,
 };
+
+/// The most closed periods in a request or a report. They take about half of the largest file.
+const PERIODS_MAX: usize = 2_500;
 
 const fn period_claim(period: Period) -> MeterPeriod {
     match period {
@@ -158,7 +162,7 @@ pub(crate) fn carried(claims: &GrantedCounts) -> Option<CarriedMeters> {
 }
 
 /// What a site has counted, for a request or a usage report.
-pub(crate) fn counted_claims(counted: impl Iterator<Item = SiteUse>) -> Vec<ReportedCount> {
+pub(crate) fn counted_claims(ledger: &Ledger) -> Vec<ReportedCount> {
     let closed = |it: &ClosedCount| ClosedPeriod {
         count: count_claim(&it.count),
         plan: (!it.plan.is_empty()).then(|| it.plan.to_string()),
@@ -175,7 +179,7 @@ pub(crate) fn counted_claims(counted: impl Iterator<Item = SiteUse>) -> Vec<Repo
                 .collect(),
         })
     };
-    counted.filter_map(claim).collect()
+    ledger.site_use(PERIODS_MAX).into_iter().filter_map(claim).collect()
 }
 
 /// `None` if the license's id is malformed.
