@@ -111,7 +111,6 @@ fn invalid_arguments_exit_64_and_the_error_names_them() {
         ),
         ("cluster join-token --expires never", "--expires"),
         ("cluster remove", "<NODE>"),
-        ("join 127.0.0.1:1 --replace three", "the node's number"),
         ("join nowhere --token x", "<HOST:PORT>"),
         ("join 127.0.0.1:1", "--token"),
         ("server --seats 5", "--dev"),

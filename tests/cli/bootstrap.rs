@@ -161,7 +161,7 @@ fn three_empty_nodes_form_a_cluster_that_survives_the_loss_of_the_first_nodes_di
     let remedy = site.says(0, "usher key certify");
     let certify = remedy
         .split('`')
-        .nth(1)
+        .find(|command| command.starts_with("usher key certify"))
         .unwrap()
         .replace("usher key certify --root-key ", "key certify --root-key root/");
     site.on(0, &format!("{certify} --out certificate")).expect_code(0);

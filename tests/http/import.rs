@@ -243,7 +243,7 @@ async fn import_at_a_site_checks_the_whole_table_against_the_grant() {
     import_table(&server, "Reference,Name,Plan,Seats\nA,A,site,4")
         .await
         .expect(200);
-    let many: Vec<String> = (0..255).map(|at| format!("R{at};Name;site;0")).collect();
+    let many: Vec<String> = (0..255).map(|at| format!("R{at};Name {at};site;0")).collect();
     for (rows, fault) in [
         ("C;C;site;4", "row 4, column Seats"),
         ("C;C;site", "row 4, column Seats"),
