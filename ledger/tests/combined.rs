@@ -135,5 +135,6 @@ fn a_command_needs_the_version_of_its_newest_detail() {
     let details = examples::machines::details();
     assert_eq!(since(&[]), ClusterVersion::V1);
     assert_eq!(since(&details[..6]), ClusterVersion::V3);
-    assert_eq!(since(&details), ClusterVersion::V4);
+    assert_eq!(since(&details[..details.len() - 2]), ClusterVersion::V4);
+    assert_eq!(since(&details), ClusterVersion::V6);
 }

@@ -20,7 +20,7 @@ const CALLS: u64 = 3_200;
 /// The expected values per call: allocations (in tenths), allocated bytes, and retained bytes. Update them after an
 /// intended change.
 const RECORDED: [(&str, [i64; 3]); 5] = [
-    ("acquire", [97, 1_946, 556]),
+    ("acquire", [97, 1_962, 556]),
     ("heartbeat", [10, 334, 0]),
     ("release", [63, 1_334, -307]),
     ("activation", [88, 2_075, 580]),

@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
-const RUNS_MAX: usize = 64;
+const RUNS_MAX: usize = 256;
 
 /// Passes random runs to `apply` until every wanted state has been reached. `apply` returns the states that are still
 /// missing.

@@ -272,6 +272,7 @@ const KIND: Kind<Plan> = Kind {
                 ""
             })
         }),
+        ("idle time", |item| span(item.idle_seconds())),
         ("updates days", |item| cell(item.updates_days())),
         ("falls back to", |item| cell(item.falls_back_to())),
         ("offline apps", |item| {

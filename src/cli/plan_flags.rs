@@ -57,8 +57,15 @@ fn argument(flag: &PlanFlag) -> Arg {
         ),
         Syntax::Seats => ("N|unlimited".into(), parse::seats.map(Value::from).into()),
         Syntax::Time => ("TIME".into(), parse::seconds.map(Value::from).into()),
+        Syntax::TimeOr(none) => (
+            format!("TIME|{none}"),
+            (move |text: &str| time_or(text, none, parse::seconds)).into(),
+        ),
         Syntax::LongTime => ("TIME".into(), parse::long_seconds.map(Value::from).into()),
-        Syntax::LongTimeOr(none) => (format!("TIME|{none}"), (move |text: &str| long_or(text, none)).into()),
+        Syntax::LongTimeOr(none) => (
+            format!("TIME|{none}"),
+            (move |text: &str| time_or(text, none, parse::long_seconds)).into(),
+        ),
         Syntax::PlanOr(none) => (
             format!("PRODUCT:PLAN|{none}"),
             (move |text: &str| Ok::<_, String>(Value::from((text != none).then_some(text)))).into(),
@@ -90,11 +97,11 @@ fn one_of(words: &'static [(&'static str, &'static str)]) -> ValueParser {
     parser.map(|word| Value::from(word.replace('-', "_"))).into()
 }
 
-fn long_or(text: &str, none: &str) -> Result<Value, String> {
+pub(super) fn time_or(text: &str, none: &str, seconds: fn(&str) -> Result<u64, String>) -> Result<Value, String> {
     if text == none {
         return Ok(Value::Null);
     }
-    parse::long_seconds(text)
+    seconds(text)
         .map(Value::from)
         .map_err(|expected| format!("{expected}, or `{none}`"))
 }

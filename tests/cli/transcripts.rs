@@ -70,7 +70,7 @@ fn options_file_import_matches_its_transcript() {
         .usher("license create --plan coditect:hpc --customer EXAMPLE-1 -o json")
         .json();
     let (file, key) = (folder.path().join("vendor.opt"), folder.path().join("key"));
-    let text = "# Müller's group\r\nGROUP cfd ann jürg\r\nRESERVE 3 Signal_Kit GROUP cfd\r\nTIMEOUTALL 900\r\n";
+    let text = "# Müller's group\r\nGROUP cfd ann jürg\r\nRESERVE 3 Signal_Kit GROUP cfd\r\nTIMEOUTALL 900\r\nLINGER Signal_Kit 60\r\n";
     std::fs::write(&file, text).unwrap();
     std::fs::write(&key, sold["license_key"].as_str().unwrap()).unwrap();
     let (id, file, key) = (sold["id"].as_str().unwrap(), shown(&file), shown(&key));

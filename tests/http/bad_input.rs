@@ -101,7 +101,7 @@ impl Fixture {
             "check_every_seconds": 10, "free_after_seconds": 600, "moves": 1, "moves_period_seconds": 60,
             "allow_chosen_fingerprints": true, "list_machines": true, "trial_seconds": 60,
             "units": {"cores": {"amount": 8}}, "counted_features": {}, "default_use": {"cores": 1}, "updates_days": 1,
-            "falls_back_to": "free",
+            "falls_back_to": "free", "idle_seconds": 600,
             "meters": {"pages": {"allowance": 1}},
         });
         let with_terms = |own: Value| {
@@ -154,6 +154,7 @@ impl Fixture {
                 "request": "borrow_0", "until": "2999-01-01T00:00:00Z", "email": "a@b.example", "use": {"cores": 1},
                 "project": "wing", "system_user": "ann",
             }),
+            "OwnLoanRequest" => json!({"seat": self.valid("AcquireRequest"), "request": "borrow_0", "days": 1}),
             "ReturnRequest" => json!({"return_code": "return_0"}),
             "SetUpLink" => json!({"secret": "inv_0"}),
             "AssignmentRequest" => json!({"email": "a@b.example"}),
@@ -318,7 +319,7 @@ fn valid_for_sharing(schema: &str, seat: &Value) -> Option<Value> {
         "WhichAddition" | "WhichTicket" => json!({"id": "1"}),
         "OptionsFile" => json!({"file": "NOLOG IN", "seats_feature": "studio"}),
         "NewRules" => {
-            json!({"if_version": 0, "patience_seconds": 1, "combine": true, "show_names": true, "warnings": [], "groups": [], "rules": []})
+            json!({"if_version": 0, "patience_seconds": 1, "combine": true, "show_names": true, "idle_seconds": 0, "never_pause": false, "self_borrow": 0, "warnings": [], "groups": [], "rules": []})
         }
         "RuleTestRequest" => json!({
             "use": {"cores": 1}, "user": "a@b.example", "groups": ["cfd"], "address": "10.0.0.1", "system_user": "ann",

@@ -107,6 +107,47 @@ async fn a_refused_loan_names_the_field_and_takes_no_seat() {
 }
 
 #[tokio::test]
+async fn a_user_borrows_her_own_seat_within_the_rules() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 2, "borrow_days": 7})).await;
+    let license = format!("/licenses/{}", sold.license);
+    let ask = async |machine: u8, account: &str, days: u64| {
+        let seat = json!({"license_key": sold.key, "hardware_id": format!("machine-{machine}")});
+        let body = json!({"seat": seat, "request": borrow_with_protocol(machine, 0, 2)["request"], "days": days});
+        let call = server.client.post(server.url("/licenses/borrow")).json(&body);
+        Answer::of(call.header("Usher-User", account)).await
+    };
+    let refused = async |machine, account, days, words: &str| {
+        let problem = ask(machine, account, days).await.problem(403, "LOAN_REFUSED");
+        assert!(text(&problem["detail"]).contains(words), "{problem}");
+    };
+    let set = async |rules: Value| {
+        let call = server.request("PUT", &format!("{license}/rules"));
+        Answer::of(call.json(&json!({"self_borrow": 1, "rules": rules})))
+            .await
+            .expect(200)
+    };
+    refused(1, "ann", 1, "its administrator can allow that").await;
+    set(json!([{"effect": "deny", "match": {"networks": ["127.0.0.0/8"]}}])).await;
+    ask(1, "ann", 1).await.problem(403, "DENIED_BY_RULE");
+    set(json!([{"effect": "borrow", "days": 2, "match": {"system_users": ["ann"]}}])).await;
+    refused(1, "ann", 8, "1 to 7 days; the vendor").await;
+    refused(1, "ann@corp.example", 3, "at most 2 days").await;
+
+    let loan = ask(1, "ann", 2).await.expect(200);
+    assert_eq!(ask(1, "ann", 1).await.expect(200)["until"], loan["until"]);
+    refused(2, "bob", 1, "can allow more").await;
+    let loans = server.get(&format!("{license}/loans")).await.expect(200);
+    let [listed] = &loans["items"].as_array().unwrap()[..] else {
+        panic!("{loans}")
+    };
+    assert_eq!(
+        (&listed["session"], &listed["system_user"]),
+        (&loan["session"], &json!("ann"))
+    );
+}
+
+#[tokio::test]
 async fn loan_holds_its_units_and_matches_no_network_rule() {
     let server = TestServer::start().await;
     let terms = json!({"seats": 9, "units": {"cores": {"amount": 8}}, "entitlements": {"usher.borrow_days": 7}});

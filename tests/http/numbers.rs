@@ -91,5 +91,5 @@ async fn openapi_limits_for_plan_numbers_match_those_that_the_server_enforces() 
             tried += 1;
         }
     }
-    assert_eq!(tried, 16 * 4, "every number of a plan has bounds");
+    assert_eq!(tried, 17 * 4, "every number of a plan has bounds");
 }

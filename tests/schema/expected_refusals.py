@@ -200,6 +200,7 @@ EXPECTED = [
     Expected("no request of a machine", "borrow_seat", "request", "^expected the machine's|copy it again"),
     Expected("no request of a machine", "test_rules", "request", "^expected the machine's|copy it again"),
     Expected("no request of a machine", "activate_machine", "request", "^expected the machine's|copy it again"),
+    Expected("no request of a machine", "borrow_own_seat", "request", "^expected the machine's|copy it again"),
     Expected("no return code", "deactivate_machine", "return_code", "^expected return_"),
     Expected("no return code", "return_seat", "return_code", "^expected return_"),
     # For these headers, schemathesis also counts "0" as valid, which their patterns exclude.

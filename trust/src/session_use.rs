@@ -24,6 +24,12 @@ pub struct SessionUse {
     /// `unl`: the license's meters that have no limit. An application may spend from them without a server.
     #[serde(rename = "unl", skip_serializing_if = "Vec::is_empty")]
     pub unlimited_meters: Vec<String>,
+    /// `idl`: the seconds without work after which the application gives its seat back.
+    #[serde(rename = "idl", skip_serializing_if = "Option::is_none")]
+    pub idle_seconds: Option<u32>,
+    /// `iof`: whether an application that has done so may continue on the token while no server answers.
+    #[serde(rename = "iof", skip_serializing_if = "std::ops::Not::not")]
+    pub resumes_offline: bool,
 }
 
 impl SessionUse {
@@ -41,6 +47,8 @@ impl SessionUse {
             adds_up: claims.flag("sum")?,
             starts_offline: claims.flag("ost")?,
             unlimited_meters: read_unlimited_meters(claims)?,
+            idle_seconds: claims.optional("idl", "a whole number of at most 32 bits", Json::whole)?,
+            resumes_offline: claims.flag("iof")?,
         })
     }
 }

@@ -134,6 +134,7 @@ features! {
     V6 LaggingUpdates: "updates that began with a first use keep their length when a lagging cluster clock catches up";
     V6 Past: "a closed period keeps its customer, use that is reported again after a restore is not billed, the keys of a batch depend on its customer, and a site reports each hour's seats";
     V6 WholeSites: "a site has limited meters and licenses that start later; a smaller grant assigns no overage, and ends sessions in the pools that are above their share";
+    V6 ReturningSeats: "an idle application gives its seat back, and users borrow seats themselves; every loan records its user; a system user is one person with and without a domain";
 }
 
 #[cfg(test)]

@@ -127,9 +127,10 @@ impl Ledger {
         let holder = has_many.then(|| self.asker(command)).flatten();
         let sessions = holder.map_or(0, |holder| self.sessions.of_holder(license, holder).len());
         let queue = Some(self.queue_work(license)).filter(|work| *work > 0 && !self.only_takes_its_share(request));
+        let loans = (request.loan.is_some() && request.lent.is_none()).then(|| self.loan_count(license));
         (self.sharing.rulebooks.of(license).work)
             .saturating_add(queue.unwrap_or(0))
-            .saturating_add(u32::try_from(sessions).unwrap_or(u32::MAX))
+            .saturating_add(u32::try_from(sessions + loans.unwrap_or(0)).unwrap_or(u32::MAX))
     }
 
     fn license_of(&self, session: SessionNo) -> Option<LicenseId> {

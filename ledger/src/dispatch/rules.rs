@@ -146,6 +146,7 @@ impl Ledger {
                 rules,
             } => self.set_rules(*license, *if_version, rules),
             Command::PutRules(put) => self.put_rules(put),
+            Command::PutSeatRules(put) => self.put_seat_rules(put),
             Command::PassOverTicket { ticket } => Ok(self.pass_over_ticket(*ticket)),
             Command::KeepTicket { ticket } => self.keep_ticket(*ticket),
             Command::LeaveQueue { ticket } => Ok(self.leave_queue(actor, *ticket)),

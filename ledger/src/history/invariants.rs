@@ -107,11 +107,13 @@ pub fn audit_complete(step: Step<'_>) -> Verdict {
             };
             stated.unwrap_or(usize::from(write.license.is_some()) + settings) + usize::from(write.note.is_some())
         }
-        // The session's user, or the loan, has a separate leaf. The units that the session is charged have another.
+        // The session's user, its loan, its units and the pause before it each have a separate leaf.
         (command, Outcome::Granted(allowance)) => {
-            let is_anonymous = command.acquire().is_some_and(|request| request.user.is_none());
             let is_charged = after.holding(allowance.session).is_some();
-            (2 - usize::from(is_anonymous) + usize::from(is_charged))
+            let details = command
+                .seat_request()
+                .map(|it| [it.user.is_some(), it.loan.is_some(), it.resumes, is_charged]);
+            (1 + details.into_iter().flatten().filter(|has| *has).count())
                 * usize::from(allowance.session.get() == applied.seq.get())
         }
         (_, Outcome::Rejected(_)) => 1,

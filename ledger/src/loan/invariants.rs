@@ -12,14 +12,15 @@ use crate::site::invariants::ends_beyond_grant;
 use crate::time::Span;
 
 /// NeverOversold: the token of a loan belongs to a borrowed session of its machine, and lasts no longer than the license
-/// allows. No other machine has borrowed the same seat.
+/// allows. No other machine has borrowed the same seat, and users take no more loans than the rules allow.
 pub(crate) fn loans_hold_a_seat(step: Step<'_>) -> Verdict {
-    let (borrow, allowance) = match (&step.proposal.command, &step.applied.outcome) {
-        (Command::Borrow(borrow), Outcome::Granted(allowance)) => (&**borrow, allowance),
-        (Command::PutLoan(put), Outcome::Granted(allowance)) => (&put.borrow, allowance),
-        (Command::BorrowWith(with), Outcome::Granted(allowance)) => (&with.borrow, allowance),
-        _ => return Ok(()),
+    let request = step.proposal.command.seat_request().filter(|it| it.loan.is_some());
+    let (Some(borrow), Outcome::Granted(allowance)) = (request, &step.applied.outcome) else {
+        return Ok(());
     };
+    let is_new = !step.before.sessions.contains_key(&allowance.session);
+    let is_allowed =
+        step.after.self_borrowed(borrow.license) <= step.after.seat_rules(borrow.license).self_borrow as usize;
     let limit = Span::from_secs(step.after.borrow_days(allowance.license) * 86_400);
     let holder = step.after.session(allowance.session).map(|session| session.holder);
     let mut on_seat = step
@@ -29,11 +30,12 @@ pub(crate) fn loans_hold_a_seat(step: Step<'_>) -> Verdict {
     let is_alone =
         on_seat.all(|other| other.fingerprint == allowance.fingerprint || step.after.loan(other.no).is_none());
     let holds = is_alone
+        && (is_allowed || !is_new || borrow.lent.is_some())
         && step
             .after
             .loan(allowance.session)
             .is_some_and(|loan| loan.license == borrow.license)
-        && allowance.fingerprint == borrow.fingerprint
+        && allowance.fingerprint == *borrow.fingerprint
         && allowance.grace_until.since(step.after.at()) <= limit;
     require("NeverOversold", holds, || format!("{allowance:?} for {borrow:?}"))
 }

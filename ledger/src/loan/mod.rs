@@ -9,6 +9,7 @@ pub(crate) mod state;
 
 pub(crate) mod rules {
     pub(crate) mod lend;
+    mod own;
     pub(crate) mod read;
 }
 

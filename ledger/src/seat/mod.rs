@@ -57,7 +57,7 @@ pub use types::closing::{Closing, ENDED_AT_ONCE_MAX};
 pub use types::commands::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith, Acquirer, Detail};
 pub use types::machine::{HardwareHash, SessionComputer, SessionMachine, SystemUser};
 pub use types::session::{EndCause, EndedSession, OfflineApp, Seats, Session, SessionState};
-pub use types::terms::{SessionMeter, SessionMeters, SessionTerms};
+pub use types::terms::{Pause, SessionMeter, SessionMeters, SessionTerms};
 
 pub(crate) use types::deadlines::Until;
 pub use types::deadlines::{heartbeat_max, held_for};

@@ -24,6 +24,7 @@ mod types {
     pub(super) mod facts;
     pub(super) mod queue;
     pub(super) mod rules;
+    pub(super) mod seat_rules;
     pub(super) mod units;
 }
 
@@ -63,10 +64,10 @@ pub(crate) mod invariants {
 pub use rules::demand::{listed, listed_near};
 pub use rules::read::RuleTest;
 pub use rules::rulebook::hidden_by_groups;
-pub use types::commands::{ChangeUnits, PutRules, RuleChanges, UnitChange};
+pub use types::commands::{ChangeUnits, PutRules, PutSeatRules, RuleChanges, UnitChange};
 pub use types::counter::{Counter, Counts};
 pub use types::demand::{Charge, Demand, Holding, Level, Requester, Tenure, UnitUse};
-pub use types::facts::{Facts, Match, Network, Subject};
+pub use types::facts::{Facts, Match, Network, Subject, is_same_account, without_domain};
 pub use types::queue::{
     ABSENCE, Departure, Obstacle, QUEUE_SUMS_MAX, QueuePosition, Rank, TICKETS_MAX, TICKETS_PER_HOLDER_MAX, TURN,
     Ticket, TicketInstance, Turn,
@@ -75,6 +76,7 @@ pub use types::rules::{
     Effect, GROUPS_MAX, Group, LicenseRules, Met, PRIORITY_MAX, Per, REMOVED_USERS, RULES_MAX, Rule, RuleKey, Rules,
     Ruling, SUBJECTS_MAX, TEXT_BYTES_MAX,
 };
+pub use types::seat_rules::{IDLE_MAX, SELF_BORROW_MAX, SeatRules};
 pub use types::units::{
     ADDITIONS_MAX, Addition, COUNT_MAX, CountedFeature, Counting, LicenseUnits, NAME_CHARS_MAX, NAME_FORM, NAMES_MAX,
     UNITS_MAX, Unit, UnitLimits, UnitTerms, Units, is_simple_name, is_unit_name,

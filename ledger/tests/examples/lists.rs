@@ -12,12 +12,18 @@ use ledger::id::{ActivationNo, ApiTokenId, HolderKey, Seq, SessionNo, TicketNo};
 use ledger::loan::PutLoan;
 use ledger::row::Row;
 use ledger::seat::{Closing, Detail, EndCause};
-use ledger::sharing::{PutRules, RuleChanges, TicketInstance};
+use ledger::sharing::{PutRules, PutSeatRules, RuleChanges, SeatRules, TicketInstance};
 use ledger::site::{GrantedAddition, PutGrant};
 use ledger::write::Write;
 
 use super::activations::{DATES, TERMS, set_license};
 use super::{LATER, LICENSE, PLAN, loans, sharing, site};
+
+const SEAT_RULES: SeatRules = SeatRules {
+    idle: ledger::time::Span::from_secs(1_800),
+    never_pauses: true,
+    self_borrow: 5,
+};
 
 pub(crate) fn plan_settings() -> Vec<PlanSetting> {
     vec![
@@ -37,6 +43,7 @@ pub(crate) fn plan_settings() -> Vec<PlanSetting> {
         PlanSetting::ComputersPerUser(Some(5)),
         PlanSetting::Meters([("pages".into(), super::meters::METER)].into()),
         PlanSetting::FallsBackTo(Some(super::PLAN)),
+        PlanSetting::Idle(Some(SEAT_RULES.idle)),
     ]
 }
 
@@ -75,11 +82,34 @@ pub(crate) fn license_settings() -> Vec<LicenseSetting> {
         }),
         LicenseSetting::FirstUpdatesUntil(Some(LATER)),
         LicenseSetting::ExpiredAt(Some(LATER)),
+        LicenseSetting::SeatRules(SEAT_RULES),
+        LicenseSetting::ReturnedLoans(Some(std::sync::Arc::new([(super::FINGERPRINT, LATER)].into()))),
     ]
 }
 
 pub(super) fn put_license() -> Box<PutLicense> {
     Box::new(set_license().as_ref().into())
+}
+
+fn put_rules() -> PutRules {
+    PutRules {
+        license: LICENSE,
+        if_version: Some(2),
+        rules: sharing::rules(),
+        combine: true,
+        shows_names: false,
+        changes: RuleChanges {
+            added: 1,
+            changed: 2,
+            removed: 3,
+            groups: 4,
+        },
+    }
+}
+
+pub(super) fn put_seat_rules() -> Command {
+    let (rules, seats) = (put_rules(), SEAT_RULES);
+    Command::PutSeatRules(Box::new(PutSeatRules { rules, seats }))
 }
 
 pub(super) fn commands() -> Vec<Command> {
@@ -118,19 +148,7 @@ pub(super) fn commands() -> Vec<Command> {
             ],
             records: [1, 300].into(),
         })),
-        Command::PutRules(Box::new(PutRules {
-            license: LICENSE,
-            if_version: Some(2),
-            rules: sharing::rules(),
-            combine: true,
-            shows_names: false,
-            changes: RuleChanges {
-                added: 1,
-                changed: 2,
-                removed: 3,
-                groups: 4,
-            },
-        })),
+        Command::PutRules(Box::new(put_rules())),
         Command::PassOverTicket {
             ticket: TicketNo::new(9),
         },

@@ -42,6 +42,8 @@ pub(crate) fn details() -> Vec<Detail> {
                 by_name_and_fingerprint: HolderKey::from_bytes([0x34; 16]),
                 by_name_and_machine: Some(HARDWARE_HASH),
             }),
+            Detail::Loan(AT),
+            Detail::Resumes,
         ])
         .collect()
 }

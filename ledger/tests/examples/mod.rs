@@ -177,6 +177,7 @@ pub(crate) fn commands() -> Vec<(&'static str, Command)> {
         .chain(meters::commands())
         .chain(sales::commands())
         .chain(site::commands_with_meters())
+        .chain([lists::put_seat_rules()])
         .map(|command| (command.name(), command))
         .collect()
 }
@@ -185,6 +186,7 @@ pub(crate) fn commands() -> Vec<(&'static str, Command)> {
 pub(crate) fn distinct_commands() -> Vec<(&'static str, Command)> {
     let distinct = |(name, command)| match command {
         Command::PutRules(_) => ("set_rules_with_settings", command),
+        Command::PutSeatRules(_) => ("set_rules_with_seat_rules", command),
         _ => (name, command),
     };
     commands().into_iter().map(distinct).collect()
@@ -919,6 +921,14 @@ pub(crate) fn audit_events() -> Vec<(&'static str, AuditEvent)> {
             },
         ),
         ("meter", meters::audit_event()),
+        (
+            "resumed",
+            AuditEvent::Resumed {
+                license: LICENSE,
+                session,
+                no: SESSION,
+            },
+        ),
     ]
 }
 

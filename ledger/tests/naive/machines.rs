@@ -18,6 +18,8 @@ pub(super) fn hardware_hash_in(command: &Command) -> Option<&HardwareHash> {
         | Detail::Facts(_)
         | Detail::MayWait
         | Detail::SystemUser(_)
+        | Detail::Loan(_)
+        | Detail::Resumes
         | Detail::Key(_) => None,
     })
 }

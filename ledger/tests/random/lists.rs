@@ -8,6 +8,7 @@ use ledger::erasure::{Erase, Personal};
 use ledger::id::SecretHash;
 use ledger::loan::PutLoan;
 use ledger::seat::{Acquirer, Detail};
+use ledger::sharing::{PutRules, PutSeatRules, RuleChanges, SeatRules};
 use ledger::site::PutGrant;
 use ledger::time::Span;
 use ledger::version::ClusterVersion;
@@ -75,6 +76,24 @@ const FOR_RESALE: Maker = Maker(1, |dice| {
     PutLicense { license, settings }.into()
 });
 
+/// Lets users borrow up to two seats of a license themselves.
+const SELF_BORROW: Maker = Maker(1, |dice| {
+    let license = dice.license();
+    let rules = PutRules {
+        license,
+        if_version: None,
+        rules: dice.ledger.rules(license).map_or_default(|row| row.rules.clone()),
+        combine: dice.ledger.combines_rules(license),
+        shows_names: false,
+        changes: RuleChanges::default(),
+    };
+    let seats = SeatRules {
+        self_borrow: dice.below(3).into(),
+        ..SeatRules::default()
+    };
+    Command::PutSeatRules(Box::new(PutSeatRules { rules, seats }))
+});
+
 const END_SESSIONS: Maker = Maker(1, |dice| Command::EndSessions {
     license: dice.license(),
 });
@@ -124,6 +143,7 @@ pub(crate) fn upgraded(runs: impl Strategy<Value = Run>) -> impl Strategy<Value 
             .into_iter()
             .chain([sales::STATE; 10])
             .chain([sales::FREE_PLAN; 3])
+            .chain([SELF_BORROW; 4])
             .nth(choice.into());
             run.events.extend(maker.map(|maker| Event::Other(maker, rolls)));
             run.events.push(match choice % 4 {
@@ -148,6 +168,16 @@ pub(crate) fn listed(command: Command, key: Key, ledger: &Ledger) -> Command {
             Key::First => Some(Detail::Key(SecretHash::from_bytes([license.id.as_bytes()[0]; 32]))),
             Key::Current => Some(Detail::Key(license.key)),
         }));
+        // Where users may borrow, a third of the acquires do, and another third follow a pause.
+        let (license, choice) = (who.seat().license, ledger.seq().get() % 3);
+        if ledger.seat_rules(license).self_borrow > 0 && choice > 0 {
+            let until = ledger.at().after(Span::from_secs(150));
+            details.push(if choice == 1 {
+                Detail::Loan(until)
+            } else {
+                Detail::Resumes
+            });
+        }
         who.with(details)
     };
     match command {

@@ -53,8 +53,16 @@ pub(crate) fn allowance_details(allowance: &Allowance, now: At) -> String {
     let until = allowance
         .license_until
         .map_or("never".to_owned(), |end| distance(end, now));
+    let pause = allowance
+        .terms
+        .as_ref()
+        .and_then(|terms| terms.pause)
+        .map_or_default(|pause| {
+            let offline = if pause.resumes_offline { ", resumes offline" } else { "" };
+            format!(", pauses after {}{offline}", length(pause.after))
+        });
     format!(
-        "token {}, grace {}, {:?} {}, beat {}, license until {until}, {} {} \"{}\", {}",
+        "token {}, grace {}, {:?} {}, beat {}, license until {until}, {} {} \"{}\", {}{pause}",
         distance(allowance.token_until, now),
         distance(allowance.grace_until, now),
         allowance.offline,
@@ -132,6 +140,7 @@ pub(crate) fn leaf(leaf: &AuditLeaf, start: At) -> String {
             ..
         } => format!("refused {command}: {}", reason.code()),
         AuditEvent::Identified { user, .. } => format!("held for {} of {}", user.account, user.issuer),
+        AuditEvent::Resumed { .. } => "resumed".to_owned(),
         AuditEvent::Dropped { history, before } => format!("{} before {} are dropped", history.name(), before.ms()),
         AuditEvent::Activated { in_use, .. } => format!("activated, {in_use} in use"),
         AuditEvent::Deactivated { cause, in_use, .. } => format!("deactivated ({}), {in_use} in use", cause.name()),

@@ -75,6 +75,8 @@ pub enum What {
     /// A session was granted.
     Granted(SessionNo, HolderKey),
     Ended(SessionNo),
+    /// The session that was just granted belongs to an application that was paused.
+    Resumed(SessionNo),
     /// An acquire was refused.
     Refused(HolderKey, Refusal),
     /// The seat limit changed to this value.
@@ -116,6 +118,7 @@ impl History {
         let what = match &leaf.event {
             AuditEvent::Granted { no, holder, .. } => What::Granted(*no, *holder),
             AuditEvent::Ended { no, .. } => What::Ended(*no),
+            AuditEvent::Resumed { no, .. } => What::Resumed(*no),
             AuditEvent::Refused {
                 holder: Some(holder),
                 rejection,

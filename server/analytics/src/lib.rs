@@ -14,6 +14,7 @@ pub mod duration;
 pub mod forecast;
 pub mod heat;
 pub mod history;
+pub mod pauses;
 pub mod peaks;
 pub mod retries;
 pub mod shared;

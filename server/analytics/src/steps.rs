@@ -45,6 +45,14 @@ impl Holders {
         }
     }
 
+    pub(crate) fn holder_of(&self, no: SessionNo) -> Option<HolderKey> {
+        self.sessions.get(&no).copied()
+    }
+
+    pub(crate) fn has_seat(&self, holder: HolderKey) -> bool {
+        self.holders.contains_key(&holder)
+    }
+
     /// Seats held.
     pub(crate) fn in_use(&self) -> u32 {
         u32::try_from(self.holders.len()).unwrap_or(u32::MAX)
@@ -71,7 +79,7 @@ impl History {
                 What::Ended(no) => holders.end(no),
                 What::Limit(limit) => now.limit = limit,
                 What::AtSite { in_use, .. } => at_site = in_use,
-                What::Refused(..) => continue,
+                What::Refused(..) | What::Resumed(_) => continue,
             }
             let next = Step {
                 at: event.at,

@@ -72,7 +72,7 @@ pub fn avoided(history: &History, more: u32, hold: Span) -> Result<u64, Unreplay
             What::Ended(no) => replay.end(event.at, no)?,
             What::Limit(limit) => replay.set_limit(event.at, limit)?,
             What::Refused(holder, Refusal::SeatLimit) => replay.ask_again(event.at, holder)?,
-            What::Refused(..) | What::AtSite { .. } => {}
+            What::Refused(..) | What::Resumed(_) | What::AtSite { .. } => {}
         }
     }
     Ok(replay.avoided)
@@ -92,7 +92,7 @@ pub fn median_hold(history: &History) -> Option<Span> {
                 since.insert(no, event.at);
             }
             What::Ended(no) => holds.extend(since.remove(&no).map(|granted| event.at.since(granted))),
-            What::Refused(..) | What::Limit(_) | What::AtSite { .. } => {}
+            What::Refused(..) | What::Resumed(_) | What::Limit(_) | What::AtSite { .. } => {}
         }
     }
     holds.sort_unstable();

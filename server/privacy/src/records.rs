@@ -206,7 +206,7 @@ impl<'a> Records<'a> {
                 self.activations.extend(is_theirs.then_some((*license, *activation)));
                 is_theirs
             }
-            AuditEvent::Unconfirmed { license, no, .. } => {
+            AuditEvent::Unconfirmed { license, no, .. } | AuditEvent::Resumed { license, no, .. } => {
                 self.licenses.contains(license) || self.sessions.contains(no)
             }
             AuditEvent::Deactivated { license, .. } => self.licenses.contains(license),

@@ -109,6 +109,9 @@ impl From<Permit> for Answered {
         "Usher-Wait" = Option<String>, Header, nullable = false, pattern = "^(true|false)$",
         description = "`true` if the request gets a ticket when it does not fit.",
     ), (
+        "Usher-Resumes" = Option<String>, Header, nullable = false, pattern = "^(true|false)$",
+        description = "`true` if the application was paused until now. Usage then counts the time that the seat was free.",
+    ), (
         "Usher-User" = Option<String>, Header, nullable = false, pattern = "^([A-Za-z0-9._~-]|%[0-9A-Fa-f]{2})+$",
         description = "The user's name in the operating system, percent-encoded. It is for rules and is not verified.",
     ), (
@@ -189,12 +192,12 @@ async fn acquire(
 }
 
 /// An acquire that has passed this node's checks. The ledger decides whether it gets a seat.
-struct Attempt<'a> {
+pub(crate) struct Attempt<'a> {
     api: &'a SeatsApi,
     key: SecretHash,
-    license: LicenseFacts,
+    pub(crate) license: LicenseFacts,
     protocol: Protocol,
-    call: Call,
+    pub(crate) call: Call,
     /// Set if the machine will get a permit: the request's values for the permit, and all hardware ids of the machine.
     machine: Option<(Asked, Known)>,
     /// The hardware parts that the client has reported, whether or not it gets a permit.
@@ -203,7 +206,7 @@ struct Attempt<'a> {
 
 impl<'a> Attempt<'a> {
     /// Finds the license and the user, and rejects a request that the license does not allow for this client.
-    async fn check(
+    pub(crate) async fn check(
         api: &'a SeatsApi,
         (source, address): (Source, Address),
         headers: &HeaderMap,
@@ -246,7 +249,7 @@ impl<'a> Attempt<'a> {
         })
     }
 
-    async fn proposal(&self) -> Result<Proposal, ApiError> {
+    pub(crate) async fn proposal(&self) -> Result<Proposal, ApiError> {
         let replaced = self.call.replaced(self.api).await?;
         let parts = self.machine.as_ref().map(|(asked, _)| &asked.parts);
         Ok(self.call.proposal(self.api, self.key, replaced, parts))
@@ -319,7 +322,7 @@ impl<'a> Attempt<'a> {
         }
     }
 
-    fn refusal(&self, command: &Command, applied: &Applied, rejection: &Rejection) -> ApiError {
+    pub(crate) fn refusal(&self, command: &Command, applied: &Applied, rejection: &Rejection) -> ApiError {
         let (api, license) = (self.api, self.license.id);
         // A trial's key is public, so a refused trial gets no explanation link: its refusals are not recorded and show
         // no counts.

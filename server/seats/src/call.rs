@@ -5,9 +5,11 @@ use std::sync::Arc;
 use ledger::Ledger;
 use ledger::actor::Actor;
 use ledger::command::{Command, Proposal};
-use ledger::id::{LicenseId, SecretHash, SessionNo};
+use ledger::id::{LicenseId, SecretHash, SessionHash, SessionNo};
 use ledger::seat::{Acquire, AcquireByAddress, AcquireByUser, Acquirer, ClientInfo, Detail};
 use ledger::sharing::Counts;
+use ledger::time::At;
+use ledger::version::Feature;
 use usher_api::Api;
 use usher_api::http::problem::ApiError;
 use usher_api::http::seat_text::SessionSecret;
@@ -33,6 +35,8 @@ pub(crate) struct Call {
     pub(crate) session: SessionId,
     named: Counts,
     address: Address,
+    /// If the user borrows the seat: the loan's session, which has no secret id, and its end.
+    loan: Option<(SessionHash, At)>,
 }
 
 impl Call {
@@ -63,7 +67,18 @@ impl Call {
             named: request.named.unwrap_or_default().0,
             address,
             session,
+            loan: None,
         }
+    }
+
+    /// Makes this the request for a loan. A loan is never queued.
+    pub(crate) const fn borrow(&mut self, session: SessionHash, until: At) {
+        self.loan = Some((session, until));
+        (self.headers.may_wait, self.headers.resumes) = (false, false);
+    }
+
+    pub(crate) const fn has_system_user(&self) -> bool {
+        self.headers.system_user.is_some()
     }
 
     /// Finds the session that this acquire replaces. `None` if it is unknown, because it has ended or never existed.
@@ -87,7 +102,7 @@ impl Call {
         let holder = |instance| api.lookup().holder(license, hardware, instance);
         let ask = Acquire {
             license,
-            session: self.session.hash(),
+            session: self.loan.map_or_else(|| self.session.hash(), |(session, _)| session),
             by_fingerprint: holder(None),
             by_instance: instance.map(|instance| holder(Some(instance))),
             fingerprint: fingerprint_hash(hardware),
@@ -140,8 +155,17 @@ impl Call {
             host: self.client.hostname.as_deref(),
             user: self.user.as_ref(),
         };
-        let read = |ledger: &Ledger| (wants.counted_account(ledger, license), wants.details(ledger, license));
-        let (account, mut wants) = api.cluster().ledger(read);
+        let read = |ledger: &Ledger| {
+            let resumes = self.headers.resumes && ledger.supports(Feature::ReturningSeats);
+            (
+                wants.counted_name(ledger, license),
+                wants.details(ledger, license),
+                resumes,
+            )
+        };
+        let (account, mut wants, resumes) = api.cluster().ledger(read);
+        wants.extend(resumes.then_some(Detail::Resumes));
+        wants.extend(self.loan.map(|(_, until)| Detail::Loan(until)));
         let hardware_hash = self
             .headers
             .hardware_hash

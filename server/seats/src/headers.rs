@@ -27,6 +27,7 @@ const FROM_VARIABLES: HeaderName = HeaderName::from_static("usher-from-variables
 const RELEASED: HeaderName = HeaderName::from_static("usher-released");
 const REPLACE: HeaderName = HeaderName::from_static("usher-replace");
 const WAIT: HeaderName = HeaderName::from_static("usher-wait");
+const RESUMES: HeaderName = HeaderName::from_static("usher-resumes");
 const USER: HeaderName = HeaderName::from_static("usher-user");
 const ACCOUNT: HeaderName = HeaderName::from_static("usher-account");
 const PROJECT: HeaderName = HeaderName::from_static("usher-project");
@@ -66,6 +67,7 @@ impl<S: Sync> FromRequestParts<S> for Protocol {
 }
 
 /// The headers of an acquire or a check.
+#[allow(clippy::struct_excessive_bools, reason = "independent headers")]
 pub(crate) struct ClientHeaders {
     /// The machine's hardware hash. A machine sends the same hash to every vendor, so it is never stored or logged.
     pub(crate) hardware_hash: Option<[u8; 64]>,
@@ -89,6 +91,8 @@ pub(crate) struct ClientHeaders {
     pub(crate) replace: Option<ActivationNo>,
     /// Whether the request joins the queue if it cannot be granted now.
     pub(crate) may_wait: bool,
+    /// Whether the application was paused until this request.
+    pub(crate) resumes: bool,
     /// The user's name in the operating system.
     pub(crate) system_user: Option<Arc<str>>,
     /// The name of the process's account. Unlike `system_user`, it never comes from a variable, so seats are counted by
@@ -147,6 +151,7 @@ impl ClientHeaders {
                 ActivationNo::from_name,
             )?,
             may_wait: flag(headers, &WAIT, "Usher-Wait")? == Some(true),
+            resumes: flag(headers, &RESUMES, "Usher-Resumes")? == Some(true),
             system_user: claimed(headers, &USER)?,
             account: claimed(headers, &ACCOUNT)?,
             project: claimed(headers, &PROJECT)?,

@@ -73,6 +73,7 @@ pub(crate) use release::{release_seat, release_seat_by_post};
 pub fn routes() -> Routes<SeatsApi> {
     Routes::default()
         .public(routes!(acquire::acquire_seat), PublicCost::License)
+        .public(routes!(loans::own::borrow_own_seat), PublicCost::License)
         .public(routes!(check::check_license_key), PublicCost::Lookup)
         .public(routes!(heartbeat::keep_seat), PublicCost::OwnRow)
         .public(routes!(wait::wait_for_turn), PublicCost::OwnRow)
@@ -264,7 +265,10 @@ fn sign(
     (seq, at): (Seq, At),
 ) -> Result<Signed, ApiError> {
     let takes_large = protocol == Protocol::Second;
+    let pause = terms.pause;
     let usage = SessionUse {
+        idle_seconds: pause.and_then(|pause| pause.after.secs_ceil().try_into().ok()),
+        resumes_offline: pause.is_some_and(|pause| pause.resumes_offline),
         named: terms
             .named
             .iter()
@@ -275,8 +279,11 @@ fn sign(
         unlimited_meters: meters::unlimited(&terms.meters),
     };
     let has_dates = terms.dates.updates_until.is_some() || terms.dates.late > Span::default();
-    let needs_large =
-        has_dates || !terms.units.is_empty() || usage.starts_offline || !usage.unlimited_meters.is_empty();
+    let needs_large = has_dates
+        || !terms.units.is_empty()
+        || usage.starts_offline
+        || !usage.unlimited_meters.is_empty()
+        || pause.is_some();
     let large = || {
         api.signer()
             .sign_2(allowance, terms.dates.updates_until, &usage, seq, at)

@@ -9,7 +9,8 @@ use axum::http::request::Parts;
 use ledger::Ledger;
 use ledger::id::LicenseId;
 use ledger::seat::Detail;
-use ledger::sharing::{Counts, Facts};
+use ledger::sharing::{Counts, Facts, without_domain};
+use ledger::version::Feature;
 use usher_api::http::middleware::UnknownClient;
 use usher_licenses::sharing::facts;
 use usher_node::listener::Peer;
@@ -42,12 +43,22 @@ pub(crate) struct Wants<'a> {
 
 impl Wants<'_> {
     /// The operating system account, if the client has sent one and the license's plan counts seats by it.
-    pub(crate) fn counted_account(&self, ledger: &Ledger, license: LicenseId) -> Option<&Arc<str>> {
+    fn counted_account(&self, ledger: &Ledger, license: LicenseId) -> Option<&Arc<str>> {
         let plan = ledger.plan(ledger.license(license)?.plan)?;
         self.headers
             .account
             .as_ref()
             .filter(|_| plan.terms.holder.counts_system_users())
+    }
+
+    /// The name by which that account is counted: `ann` for `ann@corp.example` and `corp\ann` too.
+    pub(crate) fn counted_name(&self, ledger: &Ledger, license: LicenseId) -> Option<&str> {
+        let account = self.counted_account(ledger, license)?;
+        Some(if ledger.supports(Feature::ReturningSeats) {
+            without_domain(account)
+        } else {
+            account
+        })
     }
 
     /// Builds the details for the command. An acquire that involves no units, rules, queue or project has none, so

@@ -362,6 +362,10 @@ fn stricter_terms(old: &GrantedLicense, new: &GrantedLicense) -> impl Iterator<I
             "applications can no longer start offline",
         ),
         (
+            old.idle_ms.is_some_and(|old| new.idle_ms.is_none_or(|new| new > old)),
+            "idle applications keep their seats for longer",
+        ),
+        (
             needs_units(new) && !needs_units(old),
             "applications that name no units are refused, because the plan has no default use",
         ),

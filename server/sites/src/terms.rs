@@ -160,6 +160,7 @@ pub(crate) fn to_claims(license: &GrantedLicense) -> Result<Claims, NameError> {
         computers_per_user: settings.computers_per_user,
         meters: meter_claims::periods_claim(&settings.meters),
         limits: meter_claims::limits_claim(&settings.meters),
+        idle_ms: settings.idle.map(Span::ms),
     })
 }
 
@@ -207,6 +208,7 @@ pub(crate) fn settings(license: &Claims) -> PlanSettings {
         additions: license.additions.iter().map(units::addition_from_claims).collect(),
         computers_per_user: license.computers_per_user,
         meters: meter_claims::terms(license),
+        idle: license.idle_ms.map(Span::from_ms),
     }
 }
 

@@ -119,6 +119,8 @@ enum Event {
     LeftQueue,
     /// A session sent no heartbeat after an outage, so reports leave the outage out
     Unconfirmed,
+    /// A paused application took a seat again
+    Resumed,
     /// A meter's period with use has ended
     #[value(name = "period_closed")]
     PeriodClosed,

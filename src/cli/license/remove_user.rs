@@ -1,5 +1,6 @@
 //! `usher license remove-user`: everything that must happen when a person leaves.
 
+use ledger::sharing::is_same_account;
 use serde::Serialize;
 use serde_json::json;
 
@@ -112,20 +113,22 @@ async fn remove(client: &Client, license: &License, names: &[String]) -> Result<
             remark(&format!("{id}: {warning}."));
         }
     }
-    let is_named = |known: Option<String>| names.contains(&text(known).to_lowercase());
+    let is_account =
+        |known: Option<String>, name: &str| known.is_some_and(|known| is_same_account(&known.to_lowercase(), name));
+    let is_address = |known: Option<String>, name: &str| text(known).to_lowercase() == name;
     let mut loans: Vec<Loan> = all_items(client, api::list_loans(&id)).await?;
-    loans.retain(|loan| is_named(loan.system_user()) || is_named(loan.email()));
+    loans.retain(|loan| {
+        names
+            .iter()
+            .any(|name| is_account(loan.system_user(), name) || is_address(loan.email(), name))
+    });
     let (mut unassigned, mut ended) = (false, 0);
     for name in names {
-        let is_own = |it: &Session| {
-            [it.system_user(), it.user().email()]
-                .into_iter()
-                .any(|known| text(known).to_lowercase() == *name)
-        };
+        let is_own = |it: &Session| is_account(it.system_user(), name) || is_address(it.user().email(), name);
         ended += revoke_all(client, (&id, name), is_own, "this user was removed from the license")
             .await?
             .len();
-        let is_borrowed = loans.iter().any(|loan| text(loan.email()).to_lowercase() == *name);
+        let is_borrowed = loans.iter().any(|loan| is_address(loan.email(), name));
         if name.contains('@') && !is_borrowed && license.seats().assigned() != Some(0) {
             match client.call(api::unassign_seat(&id, &json!({"email": name}))).await {
                 Err(error) if error.code() == Some("NOT_FOUND") => {}

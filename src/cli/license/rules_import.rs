@@ -50,10 +50,13 @@ impl Import {
         let mut made = self.translate(client).await?;
         let left_out = made.left_out().unwrap_or_default();
         let applies = self.yes && (left_out == 0 || self.partial);
-        let rules = json!({
+        let mut rules = json!({
             "if_version": present.version(), "patience_seconds": present.patience_seconds(), "combine": true,
             "groups": made.groups(), "rules": made.rules(),
         });
+        set(&mut rules, "idle_seconds", made.idle_seconds());
+        set(&mut rules, "never_pause", made.never_pause());
+        set(&mut rules, "self_borrow", made.self_borrow());
         let preview = preview(client, &self.which.license, &rules).await?;
         let mut warnings = preview.warnings();
         if applies {

@@ -92,6 +92,14 @@ pub(super) fn rules_text(page: Page, answer: &LicenseRules) -> String {
     let details: Vec<_> = [("patience", span(answer.patience_seconds()))]
         .into_iter()
         .chain(switches)
+        .chain(
+            answer
+                .idle_seconds()
+                .filter(|it| *it > 0)
+                .map(|it| ("idle time", span(Some(it)))),
+        )
+        .chain((answer.never_pause() == Some(true)).then(|| ("idle time", Cell::new("never"))))
+        .chain(answer.self_borrow().map(|seats| ("self-borrow", Cell::number(seats))))
         .collect();
     parts.push(page.details(&details));
     parts.join("\n")

@@ -93,6 +93,12 @@ fn lines(all: &Statistics, is_named: bool) -> Vec<(String, String)> {
         line("in use", in_use(idle, is_judged)),
         line("refusals", refusals(all, is_judged && !is_at_site)),
     ];
+    if let Some(hours) = idle.paused_seat_hours() {
+        lines.push(line(
+            "came back",
+            format!("{hours:.1} seat-hours, from applications that were paused"),
+        ));
+    }
     if let Some(counted @ 1..) = all.peaks.refusals_counted() {
         let text = format!("{counted} more attempts, beyond the license's budget of recorded refusals");
         lines.push(line("only counted", text));

@@ -124,6 +124,7 @@ fn begun(table: &impl ReadableTable<u64, &'static [u8]>, no: SessionNo) -> Resul
             AuditEvent::Granted { no: own, .. }
             | AuditEvent::Identified { no: own, .. }
             | AuditEvent::Charged { no: own, .. }
+            | AuditEvent::Resumed { no: own, .. }
                 if own == no =>
             {
                 found.push(record);

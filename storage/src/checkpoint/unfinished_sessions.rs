@@ -124,7 +124,10 @@ fn drop_orphans(tx: &WriteTransaction, sweep: &mut Sweep, live: &[SessionNo]) ->
         match leaf.content().event {
             // A remaining start of a session that is not live is an orphan: had its end been recorded here, both would
             // have been deleted already.
-            AuditEvent::Granted { no, .. } | AuditEvent::Identified { no, .. } | AuditEvent::Charged { no, .. }
+            AuditEvent::Granted { no, .. }
+            | AuditEvent::Identified { no, .. }
+            | AuditEvent::Charged { no, .. }
+            | AuditEvent::Resumed { no, .. }
                 if live.binary_search(&no).is_err() =>
             {
                 orphans.push(record);

@@ -53,6 +53,7 @@ pub(crate) fn kept(all: &History, from: KeptFrom) -> History {
             AuditEvent::Granted { no, .. }
             | AuditEvent::Ended { no, .. }
             | AuditEvent::Identified { no, .. }
+            | AuditEvent::Resumed { no, .. }
             | AuditEvent::Charged { no, .. } => !over.contains(no),
             AuditEvent::Refused { license, .. } => license.is_none() || !is_old(&leaf),
             AuditEvent::Changed { command } => !is_old(&leaf) || !is_sign_in(command),

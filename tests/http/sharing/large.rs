@@ -422,7 +422,7 @@ async fn system_users_are_counted_and_searchable_by_account_name() {
         )
         .await
     };
-    for account in ["ann", "Ann", "rob"] {
+    for account in ["ann", "Ann", "ann@corp.example", "CORP%5Cann", "rob"] {
         ask("shared", account).await.expect(200);
     }
     ask("shared", "cy").await.problem(409, "SEAT_LIMIT_REACHED");

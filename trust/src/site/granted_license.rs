@@ -83,6 +83,10 @@ pub struct GrantedLicense {
     /// The limits of those meters that have one. Sites before 0.6.0 refuse a grant with this claim.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub limits: BTreeMap<String, MeterLimit>,
+    /// The time without work after which an application gives its seat back. Sites before 0.6.0 refuse a grant with
+    /// this claim.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub idle_ms: Option<u64>,
 }
 
 /// Seats and units that a license has in addition to its own, until a date.
@@ -226,6 +230,7 @@ impl GrantedLicense {
             } else {
                 BTreeMap::new()
             },
+            idle_ms: claims.optional("idle_ms", "a whole number", Json::whole)?,
         })
     }
 

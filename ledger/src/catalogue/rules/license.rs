@@ -31,8 +31,14 @@ impl Ledger {
     pub(crate) fn write_license(&mut self, actor: Actor, put: &PutLicense) -> Result<Outcome, Rejection> {
         let checked = |setting: &LicenseSetting| match setting {
             LicenseSetting::Dates(dates) => self.checked_dates(&put.license, *dates).map(LicenseSetting::Dates),
-            LicenseSetting::CombinesRules(_) | LicenseSetting::ShowsNames(_) | LicenseSetting::ShownGroups(_) => {
+            LicenseSetting::CombinesRules(_)
+            | LicenseSetting::ShowsNames(_)
+            | LicenseSetting::ShownGroups(_)
+            | LicenseSetting::SeatRules(_) => {
                 Err(not_allowed("this setting changes only with the rules of the license"))
+            }
+            LicenseSetting::ReturnedLoans(_) => {
+                Err(not_allowed("this setting changes only with the loans of the license"))
             }
             LicenseSetting::OwnUnits(_) => Err(not_allowed("this setting changes only with the units of the license")),
             LicenseSetting::Lapsed(_) | LicenseSetting::FirstUpdatesUntil(_) | LicenseSetting::ExpiredAt(_) => {

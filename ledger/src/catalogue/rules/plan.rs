@@ -1,11 +1,15 @@
 //! Plans and their settings.
 
 use crate::activation::rules::kind::validate_terms;
-use crate::catalogue::{CreatePlan, OfflineMode, Plan, PlanSetting, PlanSettings, PlanTerms, PutPlan, UpdatePlan};
+use crate::catalogue::{
+    CreatePlan, HolderPolicy, OfflineMode, Plan, PlanSetting, PlanSettings, PlanTerms, PutPlan, UpdatePlan,
+};
 use crate::id::PlanId;
 use crate::ledger::Ledger;
 use crate::outcome::{Kind, Outcome, Rejection};
 use crate::reject::{already_exists, check_version, not_allowed, not_found};
+use crate::sharing::IDLE_MAX;
+use crate::time::Span;
 use crate::validate::{self, invalid};
 use crate::version::Feature;
 use crate::write::Write;
@@ -15,21 +19,40 @@ impl PlanSettings {
     pub(crate) fn check_terms(&self, terms: &PlanTerms) -> Result<(), Rejection> {
         validate::optional(self.activation.as_ref(), |activation| validate_terms(activation, terms))?;
         self.check_meters(terms)?;
+        self.check_idle(terms)?;
         self.check_offline_start(terms)
     }
 
-    /// Rejects the offline start for a plan that must count every running application, because the server never learns
-    /// of an offline start.
-    fn check_offline_start(&self, terms: &PlanTerms) -> Result<(), Rejection> {
-        let conflict = match terms.offline {
-            _ if !self.offline_start => return Ok(()),
+    /// Rejects an idle time for a plan whose seats cannot be given back, or one that would cost more calls than it saves.
+    fn check_idle(&self, terms: &PlanTerms) -> Result<(), Rejection> {
+        let Some(idle) = self.idle else { return Ok(()) };
+        let problem = match terms.holder {
+            _ if self.activation.is_some() => "an activated computer keeps its seat, so it cannot pause".to_owned(),
+            HolderPolicy::NamedUser => "a named seat stays with its user, so it cannot pause".to_owned(),
+            _ if idle < terms.heartbeat => format!("give at least the heartbeat, {} s", terms.heartbeat.secs_ceil()),
+            _ => return validate::span("idle_seconds", idle, Span::default(), IDLE_MAX),
+        };
+        Err(invalid("idle_seconds", problem))
+    }
+
+    /// What makes a plan count every running application; `None` if applications may run without the server's knowledge.
+    pub(crate) fn counts_every_application(&self, terms: &PlanTerms) -> Option<&'static str> {
+        Some(match terms.offline {
             _ if self.activation.is_some() => "activations, which start offline anyway",
             _ if self.units.is_some() => "units",
             OfflineMode::Strict => "the offline mode strict",
             OfflineMode::Reserved => "the offline mode reserved",
             OfflineMode::Lenient if terms.ghosts_max.is_some() => "a limit of offline apps",
             OfflineMode::Lenient if terms.grace.ms() == 0 => "a grace of 0",
-            OfflineMode::Lenient => return Ok(()),
+            OfflineMode::Lenient => return None,
+        })
+    }
+
+    /// Rejects the offline start for a plan that must count every running application, because the server never learns
+    /// of an offline start.
+    fn check_offline_start(&self, terms: &PlanTerms) -> Result<(), Rejection> {
+        let Some(conflict) = self.counts_every_application(terms).filter(|_| self.offline_start) else {
+            return Ok(());
         };
         Err(invalid(
             "offline_start",
@@ -100,6 +123,7 @@ impl Ledger {
                 after.check_meters(self.terms_after(plan)?)?;
                 self.check_licenses_for_meters(plan.id(), after)
             }
+            PlanSetting::Idle(_) => after.check_idle(self.terms_after(plan)?),
             PlanSetting::FallsBackTo(_) => self.check_free_plan(plan, after),
             PlanSetting::OfflineStart(_) => after.check_offline_start(self.terms_after(plan)?),
             PlanSetting::RefusesChosenFingerprints(_)

@@ -1,17 +1,17 @@
 //! The settings of plans and licenses. They are stored and sent as lists, so a new setting is one line here.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::activation::ActivationTerms;
 use crate::catalogue::{CreateLicense, CreatePlan, Dates, FirstUse, Lapsed, PlanTerms, UpdateLicense, UpdatePlan};
-use crate::id::{LicenseId, PlanId};
+use crate::id::{FingerprintHash, LicenseId, PlanId};
 use crate::meter::{Meters, PeriodStarts};
-use crate::sharing::{UnitTerms, Units};
+use crate::sharing::{SeatRules, UnitTerms, Units};
 use crate::site::GrantedAddition;
-use crate::time::At;
+use crate::time::{At, Span};
 use crate::version::{ClusterVersion, Feature};
 use crate::write::Write;
 
@@ -130,6 +130,8 @@ settings! {
     Meters(meters: Meters) needs Meters;
     /// The free plan that a license gets when it has ended.
     FallsBackTo(falls_back_to: Option<PlanId>) needs Sales;
+    /// The time without work after which an application gives its seat back.
+    Idle(idle: Option<Span>) needs ReturningSeats;
 }
 
 settings! {
@@ -165,6 +167,10 @@ settings! {
     FirstUpdatesUntil(first_updates_until: Option<At>) needs LaggingUpdates;
     /// The end at which the license did not get the free plan that follows its own.
     ExpiredAt(expired_at: Option<At>) needs Sales;
+    /// What the license's rules say about idle applications, and about loans that users take themselves.
+    SeatRules(seat_rules: SeatRules) needs ReturningSeats;
+    /// The computers that have returned such a loan early, each with the end of its token.
+    ReturnedLoans(returned_loans: Option<Arc<BTreeMap<FingerprintHash, At>>>) needs ReturningSeats;
 }
 
 impl PlanSettings {

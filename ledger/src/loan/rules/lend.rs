@@ -22,8 +22,13 @@ const LOANS_PER_SEAT_MAX: usize = 8;
 
 impl Ledger {
     /// Rejects a loan that the license or the machine's other loans do not allow.
-    pub(crate) fn claim_for_loan(&self, terms: ResolvedLicense<'_>, borrow: &Borrow) -> Result<Claim, Rejection> {
-        check_end(terms, borrow.until, self.meta.at)?;
+    pub(crate) fn claim_for_loan(
+        &self,
+        terms: ResolvedLicense<'_>,
+        request: &SeatRequest<'_>,
+        until: At,
+    ) -> Result<Claim, Rejection> {
+        check_end(terms, until, self.meta.at)?;
         // While the cluster clock lags, a loan would hold its seat for the length of the lag in addition to its own
         // length.
         if self.clock_lag().is_some() {
@@ -31,6 +36,15 @@ impl Ledger {
                 "no seat can be borrowed while the cluster clock lags; see `usher status`",
             ));
         }
+        let claim = match request.lent {
+            Some(borrow) => self.claim_for_machine(terms, borrow)?,
+            None => self.claim_for_user(terms, request)?,
+        };
+        self.check_other_loans(request, claim.place.holder)?;
+        Ok(claim)
+    }
+
+    fn claim_for_machine(&self, terms: ResolvedLicense<'_>, borrow: &Borrow) -> Result<Claim, Rejection> {
         let hardware = self.borrower(terms, borrow)?;
         // A loan request has no hardware hash, so it cannot say which of several clones it is for. If one clone already
         // has a loan, the request extends that clone's seat.
@@ -39,7 +53,6 @@ impl Ledger {
             .live(borrow.license, hardware)
             .find(|no| self.loan(*no).is_some());
         let place = self.place_without_hardware_hash(borrow.license, hardware, extended);
-        self.check_other_loans(borrow, place.holder)?;
         Ok(Claim { place, replaced: None })
     }
 
@@ -70,9 +83,9 @@ impl Ledger {
     }
 
     /// Anybody at the machine can use a loan, so even a named seat is lent to one machine only.
-    fn check_other_loans(&self, borrow: &Borrow, holder: HolderKey) -> Result<(), Rejection> {
-        let others = || self.borrowed_by(borrow.license, holder);
-        if others().any(|other| other.fingerprint != borrow.fingerprint) {
+    fn check_other_loans(&self, request: &SeatRequest<'_>, holder: HolderKey) -> Result<(), Rejection> {
+        let others = || self.borrowed_by(request.license, holder);
+        if others().any(|other| other.fingerprint != *request.fingerprint) {
             return Err(not_allowed("another machine has borrowed this seat; return it first"));
         }
         if others().count() >= LOANS_PER_SEAT_MAX {
@@ -84,17 +97,23 @@ impl Ledger {
     }
 
     /// Marks a new session as borrowed.
-    pub(crate) fn record_loan(&mut self, actor: Actor, session: SessionNo, borrow: &Borrow) {
+    pub(crate) fn record_loan(&mut self, actor: Actor, session: SessionNo, request: &SeatRequest<'_>, until: At) {
         self.sessions.loans.add(Loan {
             session,
-            license: borrow.license,
+            license: request.license,
             by: actor,
         });
+        self.keep_holds_through_loan(session);
         // The audit record omits the client information: records of changes are kept forever, but host names only as
         // long as the history of sessions.
         let command = Command::Borrow(Box::new(Borrow {
+            license: request.license,
+            session: *request.session,
+            by_fingerprint: request.by_fingerprint,
+            by_address: request.lent.map_or(request.by_address, |borrow| borrow.by_address),
+            fingerprint: *request.fingerprint,
             client: None,
-            ..borrow.clone()
+            until,
         }));
         self.record(actor, AuditEvent::Changed { command });
     }
@@ -126,6 +145,9 @@ impl Ledger {
             return Ok(Outcome::Released { by_this: false });
         }
         self.loan(no).ok_or_else(|| not_allowed("the seat is not borrowed"))?;
+        if written_off.is_none() {
+            self.remember_return(no);
+        }
         let cause = written_off
             .cloned()
             .map_or(EndCause::Released, |reason| EndCause::Revoked { reason });
@@ -144,7 +166,8 @@ impl Ledger {
 
 /// Rejects a request for a loan that has details which only an acquire may have.
 pub(crate) fn check_loan_details(request: &SeatRequest<'_>) -> Result<(), Rejection> {
-    let is_of_acquire = || request.hardware_hash.is_some() || request.permit.is_some() || request.may_wait;
+    let has_hash = request.hardware_hash.is_some() && request.lent.is_some();
+    let is_of_acquire = || has_hash || request.permit.is_some() || request.may_wait;
     if request.loan.is_some() && is_of_acquire() {
         return Err(not_allowed("a loan has no mark, no permit and no ticket"));
     }

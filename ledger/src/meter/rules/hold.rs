@@ -12,8 +12,10 @@ use crate::meter::types::rows::add;
 use crate::meter::{AMOUNT_MAX, Hold, HoldEnd, MeterEvent, OpenHold, Portion, Report, Source, Spend, Spender};
 use crate::outcome::{Kind, Outcome, Receipt, Rejection};
 use crate::reject::{already_exists, not_allowed, not_found};
+use crate::seat::Session;
 use crate::time::{REMEMBERED_FOR, Span};
 use crate::validate::invalid;
+use crate::version::Feature;
 
 /// A hold is charged when its client has been silent for this long, plus the time that the client may work offline.
 const SILENCE_MAX: Span = Span::from_secs(7 * 86_400);
@@ -259,6 +261,19 @@ impl Ledger {
         }
     }
 
+    /// A loan makes no calls, so the silence of its computer's holds counts from the loan's end.
+    pub(crate) fn keep_holds_through_loan(&mut self, no: SessionNo) {
+        let Some(loan) = self.session(no).filter(|_| self.supports(Feature::ReturningSeats)) else {
+            return;
+        };
+        let (computer, deadline) = (computer_of(loan), loan.deadline.after(SILENCE_MAX));
+        let holds = self.meters.holds_of(loan.license, None);
+        let holds = holds.filter(|hold| hold.computer == computer && hold.deadline < deadline);
+        for hold in holds.cloned().collect::<Vec<_>>() {
+            self.meters.put_hold(Hold { deadline, ..hold });
+        }
+    }
+
     fn silence_max(&self, draft: &Draft) -> Span {
         let terms = self.catalogue.known_terms(draft.spender());
         if terms.trial().is_some() {
@@ -310,9 +325,7 @@ impl Ledger {
             Spender::Session(no) => {
                 let session = self.session(no).filter(|it| it.license == license && self.is_live(no));
                 let session = session.ok_or(Rejection::SessionNotFound)?;
-                let fingerprint = std::array::from_fn(|at| session.fingerprint.as_bytes()[at]);
-                let activation = ActivationNo::of_holder(session.holder).map(ActivationNo::holder);
-                (session.holder, activation.unwrap_or(HolderKey::from_bytes(fingerprint)))
+                (session.holder, computer_of(session))
             }
         };
         self.check_has_seat(license, holder)?;
@@ -346,6 +359,13 @@ impl Ledger {
         let is_in_time = self.session(no).is_some_and(|it| it.deadline > self.meta.session_time);
         is_in_time && self.closing_of(no).is_none()
     }
+}
+
+/// The computer whose holds share a meter's offline amount.
+fn computer_of(session: &Session) -> HolderKey {
+    let fingerprint = std::array::from_fn(|at| session.fingerprint.as_bytes()[at]);
+    let activation = ActivationNo::of_holder(session.holder).map(ActivationNo::holder);
+    activation.unwrap_or(HolderKey::from_bytes(fingerprint))
 }
 
 impl Draft {

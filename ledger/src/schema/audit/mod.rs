@@ -185,6 +185,14 @@ pub enum AuditEvent {
         /// The balance afterwards, or the last one of a closed period.
         balance: Box<Balance>,
     },
+    /// The session in the previous `Granted` leaf belongs to an application that was paused until then.
+    Resumed {
+        license: LicenseId,
+        /// The session's public name.
+        session: SessionName,
+        /// The session's number.
+        no: SessionNo,
+    },
 }
 
 impl AuditEvent {
@@ -206,6 +214,7 @@ impl AuditEvent {
             | Self::Ended { .. }
             | Self::Identified { .. }
             | Self::Charged { .. }
+            | Self::Resumed { .. }
             | Self::Dropped { .. }
             | Self::Meter { .. }
             | Self::Linked { .. } => false,

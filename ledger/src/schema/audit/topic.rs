@@ -66,7 +66,9 @@ impl Topic {
 
     pub fn of(event: &AuditEvent) -> Vec<Self> {
         match event {
-            AuditEvent::Granted { license, .. } | AuditEvent::Ended { license, .. } => vec![Self::Seats(*license)],
+            AuditEvent::Granted { license, .. }
+            | AuditEvent::Ended { license, .. }
+            | AuditEvent::Resumed { license, .. } => vec![Self::Seats(*license)],
             AuditEvent::Activated { license, .. } | AuditEvent::Deactivated { license, .. } => {
                 vec![Self::Activations(*license)]
             }

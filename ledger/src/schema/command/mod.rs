@@ -37,7 +37,7 @@ use crate::people::{
 };
 use crate::sale::StateLicense;
 use crate::seat::{Acquire, AcquireByAddress, AcquireByUser, AcquireWith};
-use crate::sharing::{ChangeUnits, PutRules, Rules};
+use crate::sharing::{ChangeUnits, PutRules, PutSeatRules, Rules};
 use crate::site::{InstallGrant, InstallGrantWith, InstallGrantWithUnits, PutGrant, PutGrantPart, SiteUse};
 use crate::time::At;
 use crate::version::ClusterVersion;
@@ -422,4 +422,6 @@ pub enum Command {
     PutGrantPart(Box<PutGrantPart>),
     /// Take what a site has counted of one meter.
     ImportUse(Box<SiteUse>),
+    /// Replace the rules of a license, and change what they say about idle applications and users' loans.
+    PutSeatRules(Box<PutSeatRules>),
 }

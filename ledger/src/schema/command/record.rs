@@ -52,6 +52,7 @@ impl Command {
             // The rules are omitted, because they can be large and can name people.
             Self::SetRules { rules, .. } => keep_only_patience(rules),
             Self::PutRules(put) => keep_only_patience(&mut put.rules),
+            Self::PutSeatRules(put) => keep_only_patience(&mut put.rules.rules),
             other => debug_assert!(false, "the table declares parts of {}", other.name()),
         }
         self

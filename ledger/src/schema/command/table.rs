@@ -242,6 +242,7 @@ impl Command {
             Self::UndoChange { license, .. } => ("undo_change", Sales, License(*license), Allowed, Adds::Nothing, Effects),
             Self::PutGrantPart(it) => ("install_grant_part", WholeSites, Grant(it.grant.serial), Allowed, Adds::Needed, Parts),
             Self::ImportUse(it) => ("import_use", WholeSites, License(it.license), SET_BY_GRANT, Adds::Needed, Effects),
+            Self::PutSeatRules(it) => ("set_rules", ReturningSeats, License(it.rules.license), Allowed, Adds::Rules(it.rules.license, &it.rules.rules), Parts),
         }
     }
 }
@@ -284,6 +285,7 @@ impl AcquireWith {
             (Acquirer::Machine(_), [Detail::Key(_)]) => "acquire",
             (Acquirer::User(_), [Detail::Key(_)]) => "acquire_by_user",
             (Acquirer::Address(_), [Detail::Key(_)]) => "acquire_by_address",
+            _ if self.details.iter().any(|it| matches!(it, Detail::Loan(_))) => "borrow_own_seat",
             _ => "acquire_with",
         }
     }

@@ -2,6 +2,7 @@
 
 use crate::activation::rules::start::Seat;
 use crate::actor::Actor;
+use crate::audit::AuditEvent;
 use crate::catalogue::rules::dates::check_released;
 use crate::catalogue::rules::usable::check_usable;
 use crate::catalogue::{HolderPolicy, ResolvedLicense};
@@ -56,10 +57,17 @@ impl Ledger {
             Admitted::Ticket(claim, share) => self.join_queue(request, claim.place.holder, share)?,
             Admitted::Activation(seat) => self.activate(actor, request, seat),
         };
-        match (&outcome, request.user, request.loan) {
-            (Outcome::Granted(allowance), Some(by_user), _) => self.identify(actor, allowance, by_user),
-            (Outcome::Granted(allowance), _, Some(loan)) => self.record_loan(actor, allowance.session, loan),
-            _ => {}
+        if let Outcome::Granted(allowance) = &outcome {
+            if let Some(by_user) = request.user {
+                self.identify(actor, allowance, by_user);
+            }
+            if let Some(until) = request.loan {
+                self.record_loan(actor, allowance.session, request, until);
+            }
+            if request.resumes {
+                let (license, session, no) = (allowance.license, allowance.hash.public(), allowance.session);
+                self.record(actor, AuditEvent::Resumed { license, session, no });
+            }
         }
         Ok(outcome)
     }
@@ -155,7 +163,7 @@ impl Ledger {
         check_usable(terms, self.meta.at)?;
         check_released(terms, request.released)?;
         let claim = match request.loan {
-            Some(loan) => self.claim_for_loan(terms, loan)?,
+            Some(until) => self.claim_for_loan(terms, request, until)?,
             None if terms.activation.is_some() => {
                 return self.check_activation(terms, request).map(Admitted::Activation);
             }
@@ -163,7 +171,7 @@ impl Ledger {
         };
         let seat = self.check_seat(terms, claim, request.loan.is_some());
         let demand = self.demand(terms, request)?;
-        let loan = request.loan.map(|loan| (loan.until, demand.clone()));
+        let loan = request.loan.map(|until| (until, demand.clone()));
         let admitted = match demand {
             Some(demand) => self.admit_share(terms, request, claim, demand, seat),
             None => seat.map(|()| Admitted::Seat(claim)),
@@ -205,7 +213,7 @@ impl Ledger {
         })
     }
 
-    fn claim(&self, terms: ResolvedLicense<'_>, request: &SeatRequest<'_>) -> Result<Claim, Rejection> {
+    pub(crate) fn claim(&self, terms: ResolvedLicense<'_>, request: &SeatRequest<'_>) -> Result<Claim, Rejection> {
         let policy = terms.plan.terms.holder;
         let place = self
             .place(policy, request)

@@ -29,7 +29,7 @@ impl Ledger {
         let ends_at = terms.usable_until();
         let activation = self.activations.of_holder(license, claim.place.holder);
         let until = match request.loan {
-            Some(loan) => Until::of_loan(loan.until, self.meta.at, self.meta.session_time),
+            Some(end) => Until::of_loan(end, self.meta.at, self.meta.session_time),
             None => Until::of_session(terms, activation, self.meta.at, self.meta.session_time),
         };
         let session = Session {

@@ -6,7 +6,7 @@ use crate::catalogue::OfflineMode;
 use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::Allowance;
-use crate::seat::{SessionMeter, SessionMeters, SessionTerms};
+use crate::seat::{Pause, SessionMeter, SessionMeters, SessionTerms};
 
 impl Ledger {
     /// The current terms of a session. This ledger must already have applied the session's grant.
@@ -26,10 +26,19 @@ impl Ledger {
             terms.meters = self.session_meters(allowance.license);
         }
         // Check the session's own mode too, because the plan may have changed since the session began.
-        terms.starts_offline = license.settings.offline_start
-            && allowance.offline == OfflineMode::Lenient
-            && terms.units.is_empty()
-            && self.loan(allowance.session).is_none();
+        let may_run_unseen = || {
+            allowance.offline == OfflineMode::Lenient
+                && terms.units.is_empty()
+                && self.loan(allowance.session).is_none()
+        };
+        terms.starts_offline = license.settings.offline_start && may_run_unseen();
+        let of_plan = license.settings.idle.filter(|_| self.loan(allowance.session).is_none());
+        let idle = of_plan.and_then(|idle| self.seat_rules(allowance.license).idle_time(idle));
+        terms.pause = idle.map(|after| Pause {
+            after,
+            resumes_offline: may_run_unseen()
+                && license.settings.counts_every_application(&license.plan.terms).is_none(),
+        });
         terms
     }
 

@@ -51,6 +51,10 @@ pub enum Detail {
     Key(SecretHash),
     /// The account that runs the application.
     SystemUser(SystemUser),
+    /// The user borrows the seat until this time.
+    Loan(At),
+    /// The application was paused until this request.
+    Resumes,
 }
 
 impl Detail {
@@ -64,6 +68,7 @@ impl Detail {
             Self::MayWait => Feature::Queue,
             Self::Key(_) => Feature::KeyCheck,
             Self::SystemUser(_) => Feature::SystemUsers,
+            Self::Loan(_) | Self::Resumes => Feature::ReturningSeats,
         }
     }
 }

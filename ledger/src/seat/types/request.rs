@@ -44,8 +44,12 @@ pub(crate) struct SeatRequest<'a> {
     pub(crate) facts: Option<&'a Facts>,
     /// Whether the request waits in the queue if it cannot be granted now.
     pub(crate) may_wait: bool,
-    /// The loan, if the seat is to be borrowed.
-    pub(crate) loan: Option<&'a Borrow>,
+    /// Whether the application was paused until this request.
+    pub(crate) resumes: bool,
+    /// The end of the loan, if the seat is to be borrowed.
+    pub(crate) loan: Option<At>,
+    /// The command of an administrator who lends the seat. Without it, a loan is the user's own.
+    pub(crate) lent: Option<&'a Borrow>,
 }
 
 impl<'a> SeatRequest<'a> {
@@ -74,7 +78,9 @@ impl<'a> SeatRequest<'a> {
             named: None,
             facts: None,
             may_wait: false,
+            resumes: false,
             loan: None,
+            lent: None,
         }
     }
 
@@ -89,6 +95,8 @@ impl<'a> SeatRequest<'a> {
                 Detail::MayWait => self.may_wait = true,
                 Detail::Key(key) => self.key = Some(key),
                 Detail::SystemUser(user) => self.system_user = Some(user),
+                Detail::Loan(until) => self.loan = self.loan.or(Some(*until)),
+                Detail::Resumes => self.resumes = true,
             }
         }
         self
@@ -183,7 +191,8 @@ impl<'a> From<&'a Borrow> for SeatRequest<'a> {
     fn from(borrow: &'a Borrow) -> Self {
         Self {
             client: borrow.client.as_deref(),
-            loan: Some(borrow),
+            loan: Some(borrow.until),
+            lent: Some(borrow),
             ..Self::new(
                 borrow.license,
                 &borrow.session,

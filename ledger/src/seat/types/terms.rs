@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::catalogue::Dates;
 use crate::sharing::Counts;
+use crate::time::Span;
 
 /// The terms of a session that its token and its answer state.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,6 +24,15 @@ pub struct SessionTerms {
     /// The units that the session holds.
     pub units: Counts,
     pub meters: SessionMeters,
+    pub pause: Option<Pause>,
+}
+
+/// When an application that is idle gives its seat back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pause {
+    pub after: Span,
+    /// Whether the application may then continue on its last token while no server answers.
+    pub resumes_offline: bool,
 }
 
 /// A license's meters by name.

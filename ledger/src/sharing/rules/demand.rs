@@ -8,9 +8,10 @@ use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
 use crate::seat::SeatRequest;
+use crate::sharing::types::facts::Matching;
 use crate::sharing::{
-    COUNT_MAX, Charge, Counter, Counting, Counts, Demand, Effect, Facts, GROUPS_MAX, NAME_FORM, NAMES_MAX,
-    REMOVED_USERS, Requester, Rules, Ruling, UnitLimits, UnitTerms, is_simple_name, is_unit_name,
+    COUNT_MAX, Charge, Counter, Counting, Counts, Demand, Effect, Facts, GROUPS_MAX, NAME_FORM, NAMES_MAX, Per,
+    REMOVED_USERS, Requester, Rules, Ruling, UnitLimits, UnitTerms, is_simple_name, is_unit_name, without_domain,
 };
 use crate::time::Span;
 use crate::validate::{self, invalid};
@@ -34,7 +35,8 @@ impl Ledger {
             && !request.may_wait
             && request.named.is_none()
             && request.facts.is_none_or(|facts| {
-                facts.project.is_none() && (facts.system_user.is_none() || !self.keeps_system_users(license))
+                let is_recorded = || self.keeps_system_users(license) || self.records_borrower(request);
+                facts.project.is_none() && (facts.system_user.is_none() || !is_recorded())
             });
         if is_plain {
             return Ok(None);
@@ -44,8 +46,12 @@ impl Ledger {
         let charges = self.charges(terms, request.named)?;
         let ruling = ruling(self, license, rules, facts, &charges);
         let named = request.named.cloned().unwrap_or_default();
-        let loan = request.loan.map(|loan| loan.until.since(self.meta.at));
+        let loan = request.loan.map(|until| until.since(self.meta.at));
         ruled(named, charges, facts, &ruling, loan).map(Some)
+    }
+
+    fn records_borrower(&self, request: &SeatRequest<'_>) -> bool {
+        request.loan.is_some() && self.supports(Feature::ReturningSeats)
     }
 
     /// Whether a license stores the system user even for plain seats. It does at a site, and if its plan counts seats
@@ -155,7 +161,11 @@ pub(crate) fn ruling<'a>(
 ) -> Ruling<'a> {
     let uses = |counter: &Counter| charges.iter().any(|charge| charge.counter.name() == counter.name());
     let certain = ledger.supports(Feature::RuleSettings).then_some(REMOVED_USERS);
-    rules.map_or_default(|rules| rules.ruling(facts, ledger.combines_rules(license), certain, uses))
+    let matching = Matching {
+        combine: ledger.combines_rules(license),
+        ignores_domains: ledger.supports(Feature::ReturningSeats),
+    };
+    rules.map_or_default(|rules| rules.ruling(facts, matching, certain, uses))
 }
 
 /// Builds a request's demand by applying the rules that it matches. If several rules set a priority, the highest wins.
@@ -194,9 +204,11 @@ pub(crate) fn ruled(
                 }));
             }
             Effect::MaximumEach(_, per) => {
-                let earlier = charge
-                    .each
-                    .replace((rule.key(), per.of(facts).cloned().unwrap_or_default()));
+                let key = match per.of(facts) {
+                    Some(name) if per == Per::SystemUser && ruling.ignores_domains => without_domain(name).into(),
+                    key => key.cloned().unwrap_or_default(),
+                };
+                let earlier = charge.each.replace((rule.key(), key));
                 further.extend(earlier.map(|earlier| Charge {
                     each: Some(earlier),
                     ..limit_of(charge, charge.count)

@@ -8,8 +8,8 @@ use crate::outcome::Rejection;
 use crate::sharing::rules::capacity::clamp;
 use crate::sharing::state::tallies::Bucket;
 use crate::sharing::{
-    Counter, Counting, Demand, Effect, Holding, Level, LicenseRules, Met, Obstacle, QueuePosition, Rule, Subject,
-    Ticket, Turn, UnitTerms,
+    Counter, Counting, Demand, Effect, Holding, Level, LicenseRules, Met, Obstacle, QueuePosition, Rule, SeatRules,
+    Subject, Ticket, Turn, UnitTerms,
 };
 
 /// The result of testing rules against a request.
@@ -46,6 +46,11 @@ impl Ledger {
     /// Whether anyone with a license's key may see who uses the license.
     pub fn shows_names(&self, license: LicenseId) -> bool {
         self.catalogue.settings.listed(license).shows_names
+    }
+
+    /// What a license's rules say about idle applications and users' loans.
+    pub fn seat_rules(&self, license: LicenseId) -> SeatRules {
+        self.catalogue.settings.listed(license).seat_rules
     }
 
     /// Whether a license has additions that have not expired. Its amounts can then change without a command.

@@ -13,8 +13,8 @@ use crate::reject::{check_version, not_allowed};
 use crate::sharing::rules::demand::FACT_CHARS_MAX;
 use crate::sharing::state::tallies::Bucket;
 use crate::sharing::{
-    COUNT_MAX, Counter, Effect, GROUPS_MAX, LicenseRules, PRIORITY_MAX, PutRules, RULES_MAX, Rule, Rules, SUBJECTS_MAX,
-    Subject, TEXT_BYTES_MAX, Ticket, Turn, UnitTerms,
+    COUNT_MAX, Counter, Effect, GROUPS_MAX, IDLE_MAX, LicenseRules, PRIORITY_MAX, PutRules, PutSeatRules, RULES_MAX,
+    Rule, Rules, SELF_BORROW_MAX, SUBJECTS_MAX, SeatRules, Subject, TEXT_BYTES_MAX, Ticket, Turn, UnitTerms,
 };
 use crate::time::Span;
 use crate::validate::{self, invalid};
@@ -23,6 +23,14 @@ use crate::version::Feature;
 const PATIENCE_MAX: Span = Span::from_secs(7 * 86_400);
 
 type Checked = Result<(), Rejection>;
+
+impl SeatRules {
+    /// Rejects a value beyond its limit.
+    pub fn validate(self) -> Checked {
+        validate::span("idle_seconds", self.idle, Span::default(), IDLE_MAX)?;
+        validate::count("self_borrow", self.self_borrow, 0..=SELF_BORROW_MAX)
+    }
+}
 
 impl Ledger {
     pub(crate) fn set_rules(
@@ -47,6 +55,16 @@ impl Ledger {
             LicenseSetting::ShowsNames(put.shows_names),
         ];
         self.change_license_settings(put.license, &settings);
+        Ok(outcome)
+    }
+
+    pub(crate) fn put_seat_rules(
+        &mut self,
+        PutSeatRules { rules, seats }: &PutSeatRules,
+    ) -> Result<Outcome, Rejection> {
+        seats.validate()?;
+        let outcome = self.put_rules(rules)?;
+        self.change_license_settings(rules.license, &[LicenseSetting::SeatRules(*seats)]);
         Ok(outcome)
     }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::id::{AdditionNo, LicenseId};
-use crate::sharing::{Rules, Unit};
+use crate::sharing::{Rules, SeatRules, Unit};
 use crate::time::At;
 use crate::version::Feature;
 
@@ -23,6 +23,13 @@ pub struct PutRules {
     pub shows_names: bool,
     /// A summary for the audit log, which does not store the rules themselves.
     pub changes: RuleChanges,
+}
+
+/// Replace the rules of a license, and change what they say about idle applications and users' loans.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PutSeatRules {
+    pub rules: PutRules,
+    pub seats: SeatRules,
 }
 
 /// How many rules and groups a command changes.

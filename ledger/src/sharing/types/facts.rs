@@ -113,18 +113,28 @@ impl Subject {
     }
 }
 
+/// How names are compared.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Matching {
+    /// Whether the rules combine. The host names `n1` and `n1.corp.example` then match each other.
+    pub(crate) combine: bool,
+    /// Whether the system users `ann`, `ann@corp.example` and `corp\ann` match each other.
+    pub(crate) ignores_domains: bool,
+}
+
 impl Facts {
-    /// Whether the request matches any of these subjects. `in_group` decides for groups. With `short_hosts`, the host
-    /// names `n1` and `n1.corp.example` match each other.
-    pub(crate) fn is_any(&self, subjects: &[Subject], short_hosts: bool, in_group: impl Fn(&str) -> Match) -> Match {
+    /// Whether the request matches any of these subjects. `in_group` decides for groups.
+    pub(crate) fn is_any(&self, subjects: &[Subject], matching: Matching, in_group: impl Fn(&str) -> Match) -> Match {
         let like = |fact: &Option<Arc<str>>, pattern| Match::of(fact.as_deref(), |text| is_like(text, pattern));
         let answers = subjects.iter().map(|subject| match subject {
             Subject::User(pattern) => like(&self.user, pattern),
             Subject::Group(name) => in_group(name),
             Subject::Network(network) => Match::of(self.address, |address| network.contains(address)),
-            Subject::SystemUser(pattern) => like(&self.system_user, pattern),
+            Subject::SystemUser(pattern) => Match::of(self.system_user.as_deref(), |name| {
+                is_like(name, pattern) || (matching.ignores_domains && is_same_account(name, pattern))
+            }),
             Subject::Host(pattern) => Match::of(self.host.as_deref(), |host| {
-                is_like(host, pattern) || (short_hosts && is_like_without_domain(host, pattern))
+                is_like(host, pattern) || (matching.combine && is_like_without_domain(host, pattern))
             }),
             Subject::Project(pattern) => like(&self.project, pattern),
         });
@@ -139,6 +149,31 @@ fn is_like_without_domain(host: &str, pattern: &str) -> bool {
         (Some((short, _)), _) => is_like(short, pattern),
         (None, Some((short, _))) => host == short && !pattern.contains('*'),
         (None, None) => false,
+    }
+}
+
+/// Splits `ann@corp.example` or `corp\ann` into the name and the domain.
+fn split_account(account: &str) -> (&str, Option<&str>) {
+    let parts = (account.split_once('\\').map(|(domain, name)| (name, domain))).or_else(|| account.split_once('@'));
+    let parts = parts.filter(|(name, domain)| !name.is_empty() && !domain.is_empty());
+    parts.map_or((account, None), |(name, domain)| (name, Some(domain)))
+}
+
+/// The name of a system user without its domain.
+pub fn without_domain(account: &str) -> &str {
+    split_account(account).0
+}
+
+/// Matches an account against a pattern when only one of them has a domain, or only its short form. As with hosts, an
+/// account without a domain never matches a wildcard such as `*@partner.example`.
+pub fn is_same_account(account: &str, pattern: &str) -> bool {
+    let is_short_form = |short: &str, long: &str| long.split('.').next() == Some(short);
+    match (split_account(account), split_account(pattern)) {
+        ((name, _), (wanted, None)) => is_like(name, wanted),
+        ((name, None), (wanted, Some(_))) => name == wanted && !pattern.contains('*'),
+        ((name, Some(domain)), (wanted, Some(other))) => {
+            is_like(name, wanted) && (domain == other || is_short_form(domain, other) || is_short_form(other, domain))
+        }
     }
 }
 
@@ -169,6 +204,23 @@ mod tests {
             ("n1.other.example", "n1.corp.example", false),
         ] {
             assert_eq!(is_like_without_domain(host, pattern), matches, "{host} {pattern}");
+        }
+    }
+
+    #[test]
+    fn either_the_account_or_the_rule_can_lack_the_domain() {
+        for (account, pattern, matches) in [
+            ("ann@corp.example", "ann", true),
+            ("corp\\ann", "a*", true),
+            ("ann", "corp\\ann", true),
+            ("corp\\ann", "*@corp.example", true),
+            ("ann", "*@partner.example", false),
+            ("ann@corp.example", "ann@corp.test", false),
+            ("partner\\ann", "ann@corp.example", false),
+            ("corp\\anna", "ann", false),
+            ("@corp", "", false),
+        ] {
+            assert_eq!(is_same_account(account, pattern), matches, "{account} {pattern}");
         }
     }
 

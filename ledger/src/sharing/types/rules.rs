@@ -9,6 +9,7 @@ use sha2::{Digest, Sha256};
 
 use crate::encoding::encode;
 use crate::id::LicenseId;
+use crate::sharing::types::facts::Matching;
 use crate::sharing::{Counter, Facts, Match, Subject};
 use crate::time::Span;
 
@@ -183,7 +184,6 @@ impl Rule {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Met<'a> {
     /// The rule's position in the list, from 1.
-    /// =holder:
     pub position: u32,
     pub rule: &'a Rule,
     /// Whether the rule matches only because the request lacks a fact.
@@ -197,6 +197,8 @@ pub struct Ruling<'a> {
     pub met: Vec<Met<'a>>,
     /// The first group that the request belongs to.
     pub group: Option<&'a Arc<str>>,
+    /// Whether a system user is one person with and without a domain.
+    pub ignores_domains: bool,
 }
 
 impl Rules {
@@ -205,12 +207,13 @@ impl Rules {
     pub(crate) fn ruling(
         &self,
         facts: &Facts,
-        combine: bool,
+        matching: Matching,
         certain: Option<&str>,
         uses: impl Fn(&Counter) -> bool,
     ) -> Ruling<'_> {
+        let combine = matching.combine;
         let in_group = |group: &Group| match &group.members {
-            Some(members) => match facts.is_any(members, combine, |_| Match::No) {
+            Some(members) => match facts.is_any(members, matching, |_| Match::No) {
                 Match::Unknown if certain == Some(&*group.name) => Match::No,
                 answer => answer,
             },
@@ -223,7 +226,7 @@ impl Rules {
             let question = rule.question(combine);
             let answer = match &rule.subjects {
                 _ if decided.contains(&question) => continue,
-                Some(subjects) => facts.is_any(subjects, combine, in_group),
+                Some(subjects) => facts.is_any(subjects, matching, in_group),
                 None => Match::Yes,
             };
             // Only the first rule of a kind matches because of a missing fact. Otherwise a request without a project
@@ -244,6 +247,7 @@ impl Rules {
         Ruling {
             met,
             group: names.find(|name| in_group(name) == Match::Yes),
+            ignores_domains: matching.ignores_domains,
         }
     }
 }

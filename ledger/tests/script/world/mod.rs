@@ -274,6 +274,11 @@ impl World {
                     .into_iter()
                     .chain(account(words))
                     .chain(sharing::details(words))
+                    .chain(
+                        words
+                            .value("own-loan")
+                            .map(|until| Detail::Loan(date(until, self.now).unwrap())),
+                    )
                     .collect(),
             ),
         };
@@ -518,6 +523,8 @@ impl World {
             "plan" => sharing::with_units(activations::with_kind(self.plan(words), words), words),
             "own-unit" => self.own_unit(words),
             "add-units" => self.add_units(words),
+            "idle" => sharing::idle(words),
+            "seat-rules" => self.set_seat_rules(words),
             "rule" | "patience" => self.set_rules(words),
             "license" => activations::with_dates(self.create_license(words), words),
             "update-license" => update_license(words),

@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ledger::actor::Actor;
-use ledger::catalogue::SetPlanUnits;
+use ledger::catalogue::{PlanSetting, PutPlan, SetPlanUnits, UpdatePlan};
 use ledger::command::{Command, Proposal};
-use ledger::id::TicketNo;
+use ledger::id::{PlanId, TicketNo};
 use ledger::loan::BorrowWith;
 use ledger::outcome::Outcome;
 use ledger::seat::Detail;
 use ledger::sharing::{
-    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Level, Per, Rule, Subject, Turn, Unit,
-    UnitChange, UnitTerms,
+    ChangeUnits, CountedFeature, Counter, Counting, Counts, Effect, Facts, Level, Per, PutRules, PutSeatRules, Rule,
+    RuleChanges, SeatRules, Subject, Turn, Unit, UnitChange, UnitTerms,
 };
 use ledger::write::Write;
 
@@ -126,6 +126,37 @@ impl World {
             rules: Arc::new(rules),
         }
     }
+
+    /// `seat-rules [idle=LENGTH] [never] [self-borrow=N]`
+    pub(super) fn set_seat_rules(&self, words: &Words) -> Command {
+        let license = self.latest();
+        let rules = PutRules {
+            license,
+            if_version: None,
+            rules: self.ledger.rules(license).map_or_default(|row| Arc::clone(&row.rules)),
+            combine: true,
+            shows_names: false,
+            changes: RuleChanges::default(),
+        };
+        let seats = SeatRules {
+            idle: words.value("idle").map_or_default(span),
+            never_pauses: words.has("never"),
+            self_borrow: words.number("self-borrow").unwrap_or(0),
+        };
+        Command::PutSeatRules(Box::new(PutSeatRules { rules, seats }))
+    }
+}
+
+/// `idle PLAN LENGTH`
+pub(super) fn idle(words: &Words) -> Command {
+    let plan = Write::Update(UpdatePlan {
+        id: PlanId::from_bytes(super::bytes(words.plain(1))),
+        if_version: None,
+        name: None,
+        terms: None,
+    });
+    let settings = vec![PlanSetting::Idle(Some(span(words.plain(2))))];
+    PutPlan { plan, settings }.into()
 }
 
 fn rule(words: &Words) -> Rule {

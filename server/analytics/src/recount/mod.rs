@@ -62,7 +62,7 @@ fn avoided_by_hand(history: &History, more: u32, hold: Span) -> u64 {
                     extra.push((event.at.after(hold), holder));
                 }
             }
-            What::Refused(..) | What::AtSite { .. } => {}
+            What::Refused(..) | What::Resumed(_) | What::AtSite { .. } => {}
         }
     }
     avoided

@@ -74,7 +74,7 @@ impl<'a> Tally<'a> {
                 Some((no, holder))
             }
             What::Ended(no) => Some((no, self.end(no)?)),
-            What::Refused(..) | What::Limit(_) | What::AtSite { .. } => None,
+            What::Refused(..) | What::Resumed(_) | What::Limit(_) | What::AtSite { .. } => None,
         }
     }
 

@@ -105,7 +105,7 @@ impl<'a> Shortages<'a> {
                         requests.push(moment.refused(event.at, holder, shortfall, hold));
                     }
                 }
-                What::Ended(_) | What::AtSite { .. } => {}
+                What::Ended(_) | What::Resumed(_) | What::AtSite { .. } => {}
             }
         }
         requests.extend(waits.filter_map(|wait| moment.waiting(wait, name)));

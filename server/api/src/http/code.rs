@@ -83,6 +83,8 @@ codes! {
     QueueFull = "QUEUE_FULL", CONFLICT, "The queue is full";
     /// A rule of the license denies the request; `rule` is the rule's position. Ask the license administrator.
     DeniedByRule = "DENIED_BY_RULE", FORBIDDEN, "A rule denies the request";
+    /// The user may not borrow this seat, or not for so long. `detail` says who can allow it.
+    LoanRefused = "LOAN_REFUSED", FORBIDDEN, "The seat cannot be borrowed";
     /// The request does not fit even if nobody else uses the license. Use at most `limit` of `unit`.
     UseTooLarge = "USE_TOO_LARGE", FORBIDDEN, "The request can never fit";
     /// The plan has units and no default use, so the request needs `use`.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use jiff::tz::TimeZone;
 use ledger::meter::{self, AMOUNT_MAX, METER_NAME_FORM};
 use ledger::sharing::is_simple_name;
+use ledger::time::{At, Span};
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use utoipa::openapi::{ObjectBuilder, RefOr, Schema, Type};
@@ -154,14 +155,16 @@ pub fn limit_reached(balance: &meter::Balance, awaits_renewal: bool, zone: &Time
             balance.held
         );
     }
-    let renewed = balance
-        .until
-        .filter(|_| balance.allowance > Some(0) && !awaits_renewal)
-        .map(|until| day(until, zone));
-    if let Some(day) = renewed {
-        let _ = write!(detail, ". The allowance is renewed on {day}");
+    // A day is not enough for a reset that comes every day.
+    let when = |until: At| match jiff::Timestamp::from(Timestamp(until)).to_zoned_datetime(zone.clone()) {
+        time if until.since(balance.from) <= Span::from_secs(25 * 3_600) => time.strftime("%F at %R %Z").to_string(),
+        time => time.date().to_string(),
+    };
+    let renewed = balance.until.filter(|_| balance.allowance > Some(0) && !awaits_renewal);
+    if let Some(until) = renewed {
+        let _ = write!(detail, ". The allowance is renewed on {}", when(until));
     } else if awaits_renewal && balance.allowance > Some(0) {
-        let _ = match balance.until.map(|until| day(until, zone)) {
+        let _ = match balance.until.map(when) {
             Some(day) => write!(detail, ". The allowance is renewed on {day}, if the license continues"),
             None => write!(detail, ". The next allowance comes with the license's renewal"),
         };
@@ -171,5 +174,8 @@ pub fn limit_reached(balance: &meter::Balance, awaits_renewal: bool, zone: &Time
         None => write!(detail, ". Ask the vendor for more."),
     };
     let error = ApiError::new(Code::MeterLimitReached, detail).meter(balance.into());
-    renewed.into_iter().fold(error.renewal_url(more), ApiError::date)
+    renewed
+        .map(|until| day(until, zone))
+        .into_iter()
+        .fold(error.renewal_url(more), ApiError::date)
 }

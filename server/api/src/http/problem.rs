@@ -314,6 +314,12 @@ impl ApiError {
         &self.0.detail
     }
 
+    /// What is wrong with this field, if the error is about it.
+    pub fn problem_of(&self, field: &str) -> Option<&str> {
+        let error = self.0.errors.iter().find(|it| it.field == field)?;
+        Some(&error.problem)
+    }
+
     /// The cause, for the log.
     pub fn cause(&self) -> Option<&str> {
         self.0.cause.as_deref()

@@ -16,7 +16,7 @@ use super::archive::is_archived;
 use super::plan_meters;
 
 /// Each setting that the ledger can reject, with the other settings that can make it invalid.
-const CAUSES: [(&str, &[&str]); 9] = [
+const CAUSES: [(&str, &[&str]); 10] = [
     (
         "offline_start",
         &[
@@ -27,6 +27,10 @@ const CAUSES: [(&str, &[&str]); 9] = [
             "ghosts_max",
             "grace_seconds",
         ],
+    ),
+    (
+        "idle_seconds",
+        &["trial_seconds", "seat", "holder", "heartbeat_seconds", "ttl_seconds"],
     ),
     ("holder", &["trial_seconds", "seat"]),
     ("units", &["trial_seconds", "seat"]),

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use ledger::activation::ActivationTerms;
 use ledger::catalogue::PlanSettings;
 use ledger::sharing::UnitTerms;
+use ledger::time::Span;
 use serde::Serialize;
 use usher_api::http::id::{self, Id};
 use usher_api::http::resource::Edit;
@@ -62,6 +63,13 @@ macro_rules! plan_fields {
             #[schema(nullable = false)]
             offline_start: Option<bool> => TERMS, "offline-start" Syntax::Switch,
                 "Let an application that was closed start without a connection during its grace [default: false]";
+
+            /// An application gives its seat back after this time without work, and takes one again when it works. At
+            /// least `heartbeat_seconds`; not for activations or named seats. With `null`, the default, it never does.
+            #[serde(default)]
+            #[schema(value_type = Option<u64>, minimum = 1, maximum = 2_592_000)]
+            idle_seconds: Edit<u64> => TERMS, "idle" Syntax::TimeOr("never"),
+                "An application gives its seat back after this time without work [default: never]";
 
             /// The maximum number of disconnected clients in offline grace in addition to the seats. `null`, the
             /// default for a new plan, means no limit; for a `reserved` plan, it means one for each seat.
@@ -213,6 +221,7 @@ pub enum Syntax {
     Seats,
     /// A duration in units up to days. The API takes it in seconds.
     Time,
+    TimeOr(&'static str),
     /// A duration in units up to years.
     LongTime,
     LongTimeOr(&'static str),
@@ -318,6 +327,7 @@ impl PlanFields {
             falls_back_to: before.falls_back_to,
             additions: before.additions.clone(),
             computers_per_user: self.computers_per_user.clone().apply(before.computers_per_user),
+            idle: (self.idle_seconds.clone().apply(before.idle.map(Span::secs_ceil))).map(Span::from_secs),
             meters: self.meters.as_ref().map_or(&before.meters, |body| &body.0).clone(),
         }
     }
@@ -331,6 +341,9 @@ pub struct SeatSettings {
     /// On how many computers a system user may run at the same time. Missing for the default, 3.
     #[serde(skip_serializing_if = "Option::is_none")]
     computers_per_user: Option<u32>,
+    /// The time without work after which an application gives its seat back. Missing if it never does.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    idle_seconds: Option<u64>,
     /// The meters by name. Missing if there are none.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     meters: BTreeMap<String, PlanMeter>,
@@ -341,6 +354,7 @@ impl SeatSettings {
         Self {
             offline_start: settings.offline_start,
             computers_per_user: settings.computers_per_user,
+            idle_seconds: settings.idle.map(Span::secs_ceil),
             meters: plan_meters::shown(&settings.meters),
         }
     }

@@ -115,6 +115,14 @@ pub(super) fn of_terms((before, old): (&Ledger, &Plan), (after, new): (&Ledger, 
             "Assigned seats have no effect any more.",
         ),
         (
+            has.idle.is_some() && has.idle != had.idle,
+            "Applications that mark their work give their seats back after the idle time. Others keep them.",
+        ),
+        (
+            had.idle.is_some() && has.idle.is_none(),
+            "Idle applications keep their seats, so the licenses may need more.",
+        ),
+        (
             has.offline_start && !had.offline_start,
             "A computer can start offline once it has had a seat under the new terms.",
         ),

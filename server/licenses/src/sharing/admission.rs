@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ledger::sharing::{Counter, Effect, REMOVED_USERS, Rules, Subject};
+use ledger::sharing::{Counter, Effect, REMOVED_USERS, Rules, Subject, is_same_account};
 
 use super::names::{Names, name_of, spoken};
 
@@ -55,7 +55,9 @@ impl<'a> Admission<'a> {
     fn meets(&self, subject: &Subject, who: Who<'_>) -> (bool, bool) {
         match who {
             Who::Named(name) => (
-                subject.covers(name) || (self.combine && is_same_host(subject, name)),
+                subject.covers(name)
+                    || (self.combine && is_same_host(subject, name))
+                    || matches!((subject, name), (Subject::SystemUser(pattern), Subject::SystemUser(account)) if is_same_account(account, pattern)),
                 subject.field() != name.field() || matches!(name, Subject::Group(_)),
             ),
             Who::Without(list) => (subject.field() == list, subject.field() != list),

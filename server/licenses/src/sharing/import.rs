@@ -38,6 +38,15 @@ pub(super) struct OptionsFile {
 pub(super) struct TranslatedRules {
     groups: Vec<RuleGroup>,
     rules: Vec<Rule>,
+    /// The idle time. Omitted, like the next two members, if the file does not set it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    idle_seconds: Option<u32>,
+    /// Whether idle applications keep their seats.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    never_pause: Option<bool>,
+    /// How many seats users may borrow themselves.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    self_borrow: Option<u32>,
     /// The number of lines that no rule can express.
     left_out: usize,
     /// At most 500 notes. Notes about lines that were left out come first.
@@ -79,6 +88,8 @@ pub(super) async fn translate_options(
     let Translation {
         mut rules,
         mut notes,
+        idle_seconds,
+        self_borrow,
         features,
         seats_feature,
     } = options::translate(&request.value.file, &target).map_err(|why| ApiError::field("file", why))?;
@@ -92,6 +103,9 @@ pub(super) async fn translate_options(
     Ok(Answer(TranslatedRules {
         groups: rules.groups.iter().map(RuleGroup::of).collect(),
         rules: rules.rules.iter().map(Rule::of).collect(),
+        idle_seconds,
+        never_pause: idle_seconds.map(|seconds| seconds == 0),
+        self_borrow,
         left_out,
         notes,
         features,

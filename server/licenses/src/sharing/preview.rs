@@ -15,7 +15,7 @@ use utoipa::ToSchema;
 use super::admission::{self, Admission};
 use super::names::{Names, name_of, spoken};
 use super::rules::{BODY_BYTES_MAX, NewRules, stored, switches};
-use super::warnings::{RuleWarning, warnings};
+use super::warnings::{RuleWarning, needless_settings, warnings};
 use crate::licenses::view::named;
 
 /// What saving rules would change, as sentences for people. A sentence lists ten names and counts the others.
@@ -48,10 +48,19 @@ pub(super) async fn preview_rules(
     let (old, combined) = (stored(&api, license).0, switches(&api, license).0);
     let combine = request.value.combine.unwrap_or(combined);
     let new = request.value.read(&api, license, combine)?;
-    let warnings = warnings(&api, license, &new, combine);
+    let (old_seats, seats) = request.value.seat_rules(&api, license)?;
+    let mut warnings = warnings(&api, license, &new, combine);
+    warnings.extend(api.cluster().ledger(|ledger| needless_settings(ledger, license, seats)));
     // The comparison can match millions of patterns. The caller keeps the customer's turn until it has ended.
     let compared = tokio::task::spawn_blocking(move || {
-        let (denied, admitted) = admission::compare(&Admission::of(&old, combined), &Admission::of(&new, combine));
+        let (mut denied, mut admitted) =
+            admission::compare(&Admission::of(&old, combined), &Admission::of(&new, combine));
+        let (before, after) = (old_seats.self_borrow, seats.self_borrow);
+        let sentences = if after < before { &mut denied } else { &mut admitted };
+        sentences.extend(
+            (after != before)
+                .then(|| format!("Users may borrow {after} of the seats themselves, instead of {before}.")),
+        );
         drop(caller);
         RulesPreview {
             dropped: dropped(&old, &new),

@@ -6,8 +6,9 @@ use axum::extract::State;
 use ledger::Ledger;
 use ledger::command::Command;
 use ledger::id::LicenseId;
-use ledger::sharing::{PutRules, RuleChanges, Rules};
+use ledger::sharing::{PutRules, PutSeatRules, RuleChanges, Rules, SeatRules};
 use ledger::time::Span;
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use usher_api::auth::caller::Caller;
@@ -17,7 +18,7 @@ use usher_api::http::resource::{Resource, SeenVersion, given};
 use utoipa::ToSchema;
 
 use super::rules_body::{Rule, RuleGroup};
-use super::warnings::{RuleWarning, overbooked, warnings};
+use super::warnings::{RuleWarning, needless_settings, overbooked, warnings};
 use crate::licenses::view::named;
 
 /// The maximum size of a body with rules.
@@ -38,6 +39,16 @@ pub(super) struct LicenseRules {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[schema(required = false)]
     show_names: bool,
+    /// The shortest idle time; it lengthens that of the plan. Omitted if the plan's applies.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    idle_seconds: Option<u64>,
+    /// Whether idle applications keep their seats, whatever the plan says. Omitted if false.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[schema(required = false)]
+    never_pause: bool,
+    /// How many seats users may borrow themselves. Omitted if none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    self_borrow: Option<u32>,
     groups: Vec<RuleGroup>,
     rules: Vec<Rule>,
     /// Warnings about rules that probably do not do what was intended. Omitted if there are none.
@@ -65,6 +76,19 @@ pub(super) struct NewRules {
     #[serde(default, deserialize_with = "given")]
     #[schema(nullable = false)]
     show_names: Option<bool>,
+    /// The shortest idle time; it can only lengthen that of the plan. If omitted, the setting is unchanged; initially
+    /// it is 0.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false, maximum = 2_592_000)]
+    idle_seconds: Option<u64>,
+    /// If `true`, idle applications keep their seats. If omitted, the setting is unchanged; initially it is `false`.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false)]
+    never_pause: Option<bool>,
+    /// How many seats users may borrow themselves. If omitted, the setting is unchanged; initially it is 0.
+    #[serde(default, deserialize_with = "given")]
+    #[schema(nullable = false, maximum = 1_000)]
+    self_borrow: Option<u32>,
     /// Ignored, so that rules can be sent back as they were read.
     #[serde(default, rename = "warnings")]
     #[schema(value_type = Vec<RuleWarning>)]
@@ -77,6 +101,26 @@ pub(super) struct NewRules {
 }
 
 impl NewRules {
+    /// The settings for idle applications and users' loans, before and after this request.
+    pub(super) fn seat_rules(&self, api: &Api, license: LicenseId) -> Result<(SeatRules, SeatRules), ApiError> {
+        let old = api.cluster().ledger(|ledger| ledger.seat_rules(license));
+        let new = SeatRules {
+            idle: self.idle_seconds.map_or(old.idle, Span::from_secs),
+            never_pauses: self.never_pause.unwrap_or(old.never_pauses),
+            self_borrow: self.self_borrow.unwrap_or(old.self_borrow),
+        };
+        new.validate()?;
+        if new != old {
+            let field = if new.self_borrow == old.self_borrow {
+                "idle_seconds"
+            } else {
+                "self_borrow"
+            };
+            api.require(Feature::ReturningSeats, field)?;
+        }
+        Ok((old, new))
+    }
+
     /// Converts and validates the rules, so that rules which the ledger would reject never enter the log.
     pub(super) fn read(&self, api: &Api, license: LicenseId, combine: bool) -> Result<Rules, ApiError> {
         let rules = Rules {
@@ -126,7 +170,12 @@ fn shown(api: &Api, license: LicenseId) -> Resource<LicenseRules> {
     let (combine, show_names) = switches(api, license);
     let mut all = api.cluster().ledger(|ledger| overbooked(ledger, license));
     all.extend(warnings(api, license, &rules, combine));
+    let seats = api.cluster().ledger(|ledger| ledger.seat_rules(license));
+    all.extend(api.cluster().ledger(|ledger| needless_settings(ledger, license, seats)));
     let shown = LicenseRules {
+        idle_seconds: Some(seats.idle.secs_ceil()).filter(|seconds| *seconds > 0),
+        never_pause: seats.never_pauses,
+        self_borrow: Some(seats.self_borrow).filter(|most| *most > 0),
         version,
         combine,
         show_names,
@@ -174,18 +223,24 @@ pub(super) async fn set_rules(
     let (if_version, rules) = (seen.or(new.if_version), Arc::new(new.read(&api, license, combine)?));
     let (current, version) = stored(&api, license);
     // Unchanged rules are not proposed. Scripts save the same rules repeatedly, and the log would keep each copy.
-    let is_same = current == rules && before == (combine, shows_names);
+    let (old_seats, seats) = new.seat_rules(&api, license)?;
+    let is_same = current == rules && before == (combine, shows_names) && old_seats == seats;
     if version > 0 && is_same && if_version.is_none_or(|seen| seen == version) {
         return Ok(shown(&api, license));
     }
-    let command = Command::PutRules(Box::new(PutRules {
+    let rules = PutRules {
         license,
         if_version,
         changes: RuleChanges::between(&current, &rules),
         rules,
         combine,
         shows_names,
-    }));
+    };
+    let command = if seats == old_seats {
+        Command::PutRules(Box::new(rules))
+    } else {
+        Command::PutSeatRules(Box::new(PutSeatRules { rules, seats }))
+    };
     caller.change(&api, &request.bytes, command).await?;
     Ok(shown(&api, license))
 }

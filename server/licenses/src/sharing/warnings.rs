@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use ledger::Ledger;
 use ledger::id::LicenseId;
-use ledger::sharing::{Counter, Effect, REMOVED_USERS, Rule, Rules, Subject, hidden_by_groups};
+use ledger::sharing::{Counter, Effect, REMOVED_USERS, Rule, Rules, SeatRules, Subject, hidden_by_groups};
 use serde::{Deserialize, Serialize};
 use usher_api::Api;
 use utoipa::ToSchema;
@@ -164,6 +164,34 @@ pub(super) fn overbooked(ledger: &Ledger, license: LicenseId) -> Vec<RuleWarning
         ),
     };
     counters.take(WARNINGS_MAX).map(warning).collect()
+}
+
+/// Warns about settings for idle applications and users' loans that the license's plan gives no effect.
+pub(super) fn needless_settings(ledger: &Ledger, license: LicenseId, seats: SeatRules) -> Vec<RuleWarning> {
+    let of_plan = ledger
+        .license(license)
+        .and_then(|it| ledger.plan_settings(it.plan).idle);
+    let idle = match of_plan {
+        _ if seats.idle.ms() == 0 => None,
+        _ if seats.never_pauses => Some("The idle time has no effect while applications never pause".to_owned()),
+        None => Some("The idle time has no effect until the vendor gives the plan one".to_owned()),
+        Some(least) => (seats.idle < least).then(|| {
+            format!(
+                "The plan's idle time of {} s applies, because rules can only lengthen it",
+                least.secs_ceil()
+            )
+        }),
+    };
+    let loans = (seats.self_borrow > 0 && ledger.borrow_days(license) == 0)
+        .then(|| "Users can borrow no seat until the vendor allows borrowing for this license".to_owned());
+    let warning = |(field, problem): (&str, Option<String>)| {
+        let (field, problem) = (field.to_owned(), problem?);
+        Some(RuleWarning { field, problem })
+    };
+    [("idle_seconds", idle), ("self_borrow", loans)]
+        .into_iter()
+        .filter_map(warning)
+        .collect()
 }
 
 /// Warns about rules that let removed users in, or that reserve something only for removed users.

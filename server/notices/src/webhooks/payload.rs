@@ -123,7 +123,8 @@ impl Occurrence {
                     | Command::PutLicense(_)
                     | Command::ChangeMeter(_)
                     | Command::SetRules { .. }
-                    | Command::PutRules(_) => return None,
+                    | Command::PutRules(_)
+                    | Command::PutSeatRules(_) => return None,
                     _ => (EventType::LicenseUpdated, license()?, seq),
                 }
             }

@@ -153,7 +153,7 @@ fn edited_fields(command: &Command) -> Map<String, Value> {
         Command::PutPlan(put) => {
             let mut fields = object(&ShownSettings::of(&PlanSettings::default().with(&put.settings)));
             // A response leaves these settings out while they have their default.
-            for name in ["computers_per_user", "meters", "falls_back_to"] {
+            for name in ["computers_per_user", "idle_seconds", "meters", "falls_back_to"] {
                 fields.entry(name).or_insert(Value::Null);
             }
             fields.retain(|name, _| put.settings.iter().any(|setting| setting.name() == name));

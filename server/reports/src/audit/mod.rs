@@ -289,6 +289,7 @@ fn asked_for(record: &AuditRecord, query: &AuditQuery) -> Result<Option<Record>,
         AuditEvent::Deactivated { .. } => (EventKind::Deactivated, None),
         AuditEvent::Charged { .. } => (EventKind::Charged, None),
         AuditEvent::LeftQueue { .. } => (EventKind::LeftQueue, None),
+        AuditEvent::Resumed { .. } => (EventKind::Resumed, None),
         AuditEvent::Unconfirmed { .. } => (EventKind::Unconfirmed, None),
         AuditEvent::Meter { event, .. } => (EventKind::of_meter(event), None),
     };

@@ -141,6 +141,8 @@ pub(crate) enum EventKind {
     /// The session that just ended kept its seat through an outage without a later heartbeat. Reports count it only
     /// until `counted_until`.
     Unconfirmed,
+    /// The session that just started belongs to an application that was paused.
+    Resumed,
     /// A meter's period with use has ended; `meter` has its figures.
     PeriodClosed,
     /// A license has used 80 or 100 % of a meter.
@@ -347,6 +349,12 @@ impl Record {
                 share: Some(Share::of(&Counts::new(), &units, &requester, Some(waited))),
                 ..self
             },
+            AuditEvent::Resumed { license, session, .. } => Self {
+                event: EventKind::Resumed,
+                subject: Some(session.to_string()),
+                license: Some(license.to_string()),
+                ..self
+            },
             AuditEvent::Unconfirmed {
                 license,
                 session,
@@ -435,6 +443,7 @@ fn reason(command: &Command) -> Option<String> {
             rules.patience.secs_ceil()
         )),
         Command::PutRules(put) => Some(sharing::changed_rules(put)),
+        Command::PutSeatRules(put) => Some(sharing::changed_seat_rules(put)),
         Command::UpdateProviderTrust { trust_email, .. } => Some(format!("trust_email is {trust_email}")),
         Command::ReplaceKey(replace) => Some(match replace.old {
             OldKey::WorksUntil(until) => format!("the old key works until {}", Timestamp(until)),

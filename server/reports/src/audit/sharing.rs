@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ledger::sharing::{Counting, Counts, Departure, PutRules, Requester, Unit, UnitChange, listed};
+use ledger::sharing::{Counting, Counts, Departure, PutRules, PutSeatRules, Requester, Unit, UnitChange, listed};
 use ledger::time::Span;
 use serde::Serialize;
 use usher_api::http::time::Timestamp;
@@ -92,6 +92,17 @@ pub(super) fn changed_rules(put: &PutRules) -> String {
         put.shows_names.then(|| "the key shows who uses the license".to_owned()),
     ];
     parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
+}
+
+/// Like [`changed_rules`], with what the rules now say about idle applications and loans.
+pub(super) fn changed_seat_rules(PutSeatRules { rules, seats }: &PutSeatRules) -> String {
+    let idle = match seats.idle.secs_ceil() {
+        _ if seats.never_pauses => "applications never pause".to_owned(),
+        0 => "the plan sets the idle time".to_owned(),
+        seconds => format!("the idle time is at least {seconds} s"),
+    };
+    let (rules, most) = (changed_rules(rules), seats.self_borrow);
+    format!("{rules}; {idle}; users may borrow {most} of the seats themselves")
 }
 
 /// A change of units that sets no single field, in words.

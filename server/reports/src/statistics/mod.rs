@@ -154,8 +154,9 @@ pub(crate) async fn get_idle_seats(
     InPath(text): InPath<true>,
     Query(query): Query<PeriodQuery>,
 ) -> Result<Report<Idle>, ApiError> {
-    let (about, found) = statistic(&api, &caller, &text, (query.from, query.to), durations).await?;
-    Ok(Report::of(query.format, Idle::of(about, &found)))
+    let both = |history: &_| (durations(history), usher_analytics::pauses::paused_ms(history));
+    let (about, (found, paused_ms)) = statistic(&api, &caller, &text, (query.from, query.to), both).await?;
+    Ok(Report::of(query.format, Idle::of(about, &found, paused_ms)))
 }
 
 /// Show how many refusals and waits more seats, or more of a unit, would have avoided. The recorded history is replayed.

@@ -14,6 +14,7 @@ use ledger::outcome::{Allowance, Outcome, Rejection};
 use ledger::seat::Detail;
 use ledger::sharing::{Effect, Facts, REMOVED_USERS, Rules, Subject};
 use ledger::time::{At, Span};
+use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use trust::CLOCK_TOLERANCE;
@@ -113,7 +114,7 @@ pub(super) async fn borrow_seat(
             .cluster()
             .ledger(|ledger| end_of(ledger, license, request.value.until.0)),
     };
-    check_possible(&api, &borrow)?;
+    check_possible(&api, license, borrow.until)?;
     if system_user.is_none() && api.cluster().ledger(|ledger| depends_on_system_user(ledger, license)) {
         let problem = "the license's rules for loans depend on the system user; give the borrower's account name";
         return Err(ApiError::field("system_user", problem));
@@ -133,11 +134,12 @@ pub(super) async fn borrow_seat(
     }))
 }
 
-/// Builds the command for a loan. A loan needs no details if it has no units, rules or project, and its license records no names.
+/// Builds the command for a loan. It needs no details if it has no units, rules, project or name to record.
 fn command(api: &Api, borrow: Borrow, request: &BorrowRequest, system_user: Option<Arc<str>>) -> Command {
     let (license, named) = (borrow.license, request.named.clone().unwrap_or_default().0);
     let is_shared = |ledger: &Ledger| {
-        let is_recorded = system_user.is_some() && ledger.keeps_system_users(license);
+        let keeps_name = ledger.supports(Feature::ReturningSeats) || ledger.keeps_system_users(license);
+        let is_recorded = system_user.is_some() && keeps_name;
         is_recorded || ledger.rules(license).is_some() || ledger.unit_terms_of(license).is_some()
     };
     if named.is_empty() && request.project.is_none() && !api.cluster().ledger(is_shared) {
@@ -166,7 +168,7 @@ fn command(api: &Api, borrow: Borrow, request: &BorrowRequest, system_user: Opti
 
 /// Whether a loan request must name its system user. Rules for loans and for removed users do not match a request
 /// without that name, unlike other rules. Omitting the name would therefore bypass them.
-fn depends_on_system_user(ledger: &Ledger, license: LicenseId) -> bool {
+pub(super) fn depends_on_system_user(ledger: &Ledger, license: LicenseId) -> bool {
     let Some(Rules { rules, groups, .. }) = ledger.rules(license).map(|row| &*row.rules) else {
         return false;
     };
@@ -180,7 +182,7 @@ fn depends_on_system_user(ledger: &Ledger, license: LicenseId) -> bool {
 
 /// Returns the end of a loan, rounded down to seconds as in its token. An end that is slightly beyond the maximum is
 /// clamped to the maximum, because the caller's clock may be ahead.
-fn end_of(ledger: &Ledger, license: LicenseId, asked: At) -> At {
+pub(super) fn end_of(ledger: &Ledger, license: LicenseId, asked: At) -> At {
     let latest = ledger.at().after(Span::from_secs(ledger.borrow_days(license) * 86_400));
     let is_close = asked.since(latest) <= Span::from_secs(CLOCK_TOLERANCE.get());
     let end = if is_close { asked.min(latest) } else { asked };
@@ -188,8 +190,8 @@ fn end_of(ledger: &Ledger, license: LicenseId, asked: At) -> At {
 }
 
 /// Rejects a loan before a seat is taken, if its license is at a site or its token could not be signed.
-fn check_possible(api: &Api, borrow: &Borrow) -> Result<(), ApiError> {
-    if api.cluster().ledger(|ledger| ledger.is_at_site(borrow.license)) {
+pub(super) fn check_possible(api: &Api, license: LicenseId, until: At) -> Result<(), ApiError> {
+    if api.cluster().ledger(|ledger| ledger.is_at_site(license)) {
         return Err(ApiError::new(
             Code::Conflict,
             "This license is used on your organization's own server. Borrow the seat there.",
@@ -197,14 +199,14 @@ fn check_possible(api: &Api, borrow: &Borrow) -> Result<(), ApiError> {
     }
     if api
         .cluster()
-        .ledger(|ledger| ledger.activation_terms_of(borrow.license).is_some())
+        .ledger(|ledger| ledger.activation_terms_of(license).is_some())
     {
         return Err(ApiError::new(
             Code::Conflict,
             "The seats of this license are activations. Activate the computer with the same request instead.",
         ));
     }
-    if api.cluster().ledger(|ledger| ledger.borrow_days(borrow.license)) == 0 {
+    if api.cluster().ledger(|ledger| ledger.borrow_days(license)) == 0 {
         let detail = format!(
             "The license does not allow borrowing. The vendor allows it with an entitlement such as {DAYS_ENTITLEMENT}=14."
         );
@@ -212,7 +214,7 @@ fn check_possible(api: &Api, borrow: &Borrow) -> Result<(), ApiError> {
     }
     check_certificate(api)?;
     let product = |ledger: &Ledger| {
-        let plan = ledger.plan(ledger.license(borrow.license)?.plan)?;
+        let plan = ledger.plan(ledger.license(license)?.plan)?;
         Some((ledger.product(plan.product)?.code.clone(), ledger.at()))
     };
     match api
@@ -220,9 +222,9 @@ fn check_possible(api: &Api, borrow: &Borrow) -> Result<(), ApiError> {
         .ledger(product)
         .and_then(|(product, at)| api.signer().signs_until(&product, at))
     {
-        Some(limit) if borrow.until <= limit => Ok(()),
+        Some(limit) if until <= limit => Ok(()),
         Some(limit) => {
-            let problem = api.cluster().ledger(|ledger| too_long(ledger, borrow.license, limit));
+            let problem = api.cluster().ledger(|ledger| too_long(ledger, license, limit));
             Err(ApiError::field("until", problem))
         }
         None => Err(ApiError::new(
@@ -246,7 +248,7 @@ fn too_long(ledger: &Ledger, license: LicenseId, signs_until: At) -> String {
 }
 
 /// Builds the token file. It has those members of an acquire's response that clients and `usher verify` read.
-fn file(api: &Api, protocol: Protocol, allowance: &Allowance) -> Result<String, ApiError> {
+pub(super) fn file(api: &Api, protocol: Protocol, allowance: &Allowance) -> Result<String, ApiError> {
     let (seq, at) = api.cluster().ledger(|ledger| (ledger.seq(), ledger.at()));
     let terms = terms_of(api, allowance);
     let signed = sign(api, protocol, allowance, &terms, (seq, at.min(allowance.token_until)))?;

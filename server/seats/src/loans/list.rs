@@ -32,14 +32,14 @@ pub(crate) struct Loan {
     system_user: Option<String>,
     /// The host name that the machine reported. It is not verified.
     host: Option<String>,
-    /// The address to which the seat is assigned, if it is a named seat.
+    /// The address to which a named seat is assigned, or that of a signed-in user who has borrowed the seat.
     email: Option<String>,
     /// The units that the loan holds. Missing if there are none.
     #[serde(skip_serializing_if = "CountsBody::is_empty")]
     units: CountsBody,
     /// When the seat was borrowed.
     borrowed_at: Timestamp,
-    /// The id of the person or API token that borrowed the seat.
+    /// The id of the person or API token that borrowed the seat, or `client` if its user did.
     borrowed_by: String,
     /// The name of the person or API token that borrowed the seat, if the caller may see it.
     borrowed_by_name: Option<String>,
@@ -58,9 +58,9 @@ impl Loan {
                 .and_then(|holding| holding.demand.requester.system_user.as_deref())
                 .map(str::to_owned),
             host: host.map(str::to_owned),
-            email: ledger
-                .assignment(loan.license, session.holder)
-                .map(|seat| seat.email.to_string()),
+            email: (ledger.assignment(loan.license, session.holder).map(|seat| &seat.email))
+                .or_else(|| ledger.user_of(no)?.email.as_ref())
+                .map(ToString::to_string),
             units: CountsBody(ledger.holding(no).map_or_default(|holding| holding.demand.units())),
             borrowed_at: Timestamp(session.granted_at),
             borrowed_by: actor_text(loan.by),

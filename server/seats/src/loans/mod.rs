@@ -3,6 +3,7 @@
 mod borrow;
 mod end;
 mod list;
+pub(crate) mod own;
 
 use usher_api::Api;
 use usher_api::auth::access::Vendor::{Auditor, Operator};

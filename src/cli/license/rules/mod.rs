@@ -16,6 +16,7 @@ use super::rules_view::{rules_text, test_text, warning};
 use crate::cli::consequence::Consent;
 use crate::cli::failure::Failure;
 use crate::cli::output::{Output, remark};
+use crate::cli::plan_flags::time_or;
 use crate::cli::request_body::set;
 use crate::cli::text_file::TextFile;
 use crate::cli::unit_flags::{self, by_name};
@@ -104,6 +105,31 @@ Example:
         #[arg(value_parser = parse::seconds)]
         time: u64,
     },
+    /// Lengthen the time after which an idle application gives its seat back, or switch that off
+    #[command(after_help = "\
+Examples:
+  usher license rules idle lic_… 2h
+  usher license rules idle lic_… never")]
+    Idle {
+        #[command(flatten)]
+        which: Which,
+
+        /// The time; with 0s, that of the plan applies
+        #[arg(value_name = "TIME|never", value_parser = idle_time)]
+        time: Value,
+    },
+    /// Set how many seats users may borrow themselves
+    #[command(after_help = "\
+Example:
+  usher license rules self-borrow lic_… 5")]
+    SelfBorrow {
+        #[command(flatten)]
+        which: Which,
+
+        /// The number of seats; with 0, only administrators lend seats
+        #[arg(value_name = "N")]
+        seats: u32,
+    },
     /// Apply every matching maximum and reservation, or only the first of each
     #[command(after_help = "\
 Example:
@@ -172,6 +198,10 @@ enum Per {
     SystemUser,
     Host,
     Project,
+}
+
+fn idle_time(text: &str) -> Result<Value, String> {
+    time_or(text, "never", parse::seconds)
 }
 
 fn word(value: &impl ValueEnum) -> Option<String> {
@@ -335,6 +365,8 @@ impl Rules {
             | Verb::Move { which, .. }
             | Verb::Group(Group { which, .. })
             | Verb::Patience { which, .. }
+            | Verb::Idle { which, .. }
+            | Verb::SelfBorrow { which, .. }
             | Verb::Set { which, .. }
             | Verb::Combine(Switch { which, .. })
             | Verb::ShowNames(Switch { which, .. })
@@ -354,7 +386,7 @@ impl Rules {
             | Verb::Remove { consent, .. }
             | Verb::Move { consent, .. }
             | Verb::Set { consent, .. } => Some(*consent),
-            Verb::Combine(_) => Some(Consent { yes: true }),
+            Verb::Combine(_) | Verb::SelfBorrow { .. } => Some(Consent { yes: true }),
             _ => None,
         };
         let is_removal = matches!(self.verb, Verb::Remove { .. } | Verb::Group(Group { remove: true, .. }));
@@ -374,6 +406,11 @@ impl Rules {
             }
             Verb::Group(group) => group.apply(list(&mut rules, "groups")?)?,
             Verb::Patience { time, .. } => rules["patience_seconds"] = time.into(),
+            Verb::Idle { time, .. } => {
+                rules["never_pause"] = time.is_null().into();
+                rules["idle_seconds"] = time.as_u64().unwrap_or(0).into();
+            }
+            Verb::SelfBorrow { seats, .. } => rules["self_borrow"] = seats.into(),
             Verb::Set { file, text, .. } => {
                 let text = text.read("--file", &file)?;
                 rules = serde_json::from_str(&pasted::document(&text)).context(

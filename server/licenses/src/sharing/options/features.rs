@@ -22,8 +22,10 @@ struct Named {
 impl Named {
     fn of(line: &Line) -> Option<Self> {
         let place = match &*line.keyword() {
-            "EXCLUDE" | "INCLUDE" | "EXCLUDE_BORROW" | "INCLUDE_BORROW" | "MAX_BORROW_HOURS" => 0,
-            "RESERVE" | "MAX" | "ROAM_MAX_DAYS" => 1,
+            "EXCLUDE" | "INCLUDE" | "EXCLUDE_BORROW" | "INCLUDE_BORROW" | "MAX_BORROW_HOURS" | "BORROW_LOWWATER" => 0,
+            "RESERVE" | "MAX" | "ROAM_MAX_DAYS" | "ROAM_MAX_COUNT" => 1,
+            // FlexNet names the feature first, and RLM the seconds.
+            "TIMEOUT" => usize::from(is_number(line.arguments().first()?)),
             _ => return None,
         };
         let word = line.arguments().get(place)?.to_lowercase();
@@ -36,6 +38,10 @@ impl Named {
             pool: pool.or_else(|| line.id().map(str::to_ascii_lowercase)),
         })
     }
+}
+
+pub(super) fn is_number(word: &str) -> bool {
+    word.bytes().all(|digit| digit.is_ascii_digit())
 }
 
 pub(super) struct Features<'a> {

@@ -23,6 +23,10 @@ pub struct Translation {
     pub rules: Rules,
     /// Notes about lines that were left out come first.
     pub notes: Vec<LineNote>,
+    /// The idle time, if the file sets one. With 0, applications never pause.
+    pub idle_seconds: Option<u32>,
+    /// How many seats users may borrow themselves, if the file says so.
+    pub self_borrow: Option<u32>,
     /// On a license without units, the file's features. One of them can stand for the seats.
     pub features: Vec<String>,
     /// The feature that stands for the seats.

@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ledger::loan::DAYS_MAX;
-use ledger::sharing::{COUNT_MAX, Counter, GROUPS_MAX, Per, RULES_MAX, Rules, SUBJECTS_MAX, Subject, UnitTerms};
+use ledger::sharing::{
+    COUNT_MAX, Counter, GROUPS_MAX, IDLE_MAX, Per, RULES_MAX, Rules, SELF_BORROW_MAX, SUBJECTS_MAX, Subject, UnitTerms,
+};
 
 use super::Translation;
 use super::differences::{Matching, is_repeated, setting};
-use super::features::Features;
+use super::features::{Features, is_number};
 use super::lines::{Line, LineNote, LineResult};
 use super::lists::Lists;
 use super::subjects::{Groups, Kind, sorted};
@@ -22,7 +24,7 @@ pub struct Target {
 }
 
 /// The keywords that need no rule, and those that no rule can express.
-const WITHOUT_RULE: [(&str, LineResult, &str); 9] = [
+const WITHOUT_RULE: [(&str, LineResult, &str); 7] = [
     (
         "DEBUGLOG REPORTLOG NOLOG ROTATE PURGE_REPORTLOG",
         LineResult::NotNeeded,
@@ -44,17 +46,7 @@ const WITHOUT_RULE: [(&str, LineResult, &str); 9] = [
         LineResult::NotNeeded,
         "it is a setting of the other server",
     ),
-    (
-        "TIMEOUT TIMEOUTALL",
-        LineResult::LeftOut,
-        "an idle application keeps its seat; only a silent one loses it, after the plan's ttl",
-    ),
     ("LINGER", LineResult::LeftOut, "a released seat is free at once"),
-    (
-        "BORROW_LOWWATER ROAM_MAX_COUNT",
-        LineResult::LeftOut,
-        "rules limit the length of loans, not their number",
-    ),
     (
         "PRIORITY EXPRESS",
         LineResult::LeftOut,
@@ -89,6 +81,8 @@ struct Reader<'a> {
     of_all_groups: usize,
     /// For a license without units: which of the keywords `INCLUDE` and `INCLUDEALL` the file has used so far.
     including: BTreeSet<String>,
+    idle_seconds: Option<u32>,
+    self_borrow: Option<u32>,
 }
 
 pub(super) fn read(lines: &[Line], target: &Target) -> Result<Translation, String> {
@@ -107,6 +101,8 @@ pub(super) fn read(lines: &[Line], target: &Target) -> Result<Translation, Strin
         stated: BTreeSet::new(),
         of_all_groups: 0,
         including: BTreeSet::new(),
+        idle_seconds: None,
+        self_borrow: None,
     };
     // A line can name a group that is defined further down.
     let (of_groups, others): (Vec<_>, Vec<_>) =
@@ -136,6 +132,8 @@ pub(super) fn read(lines: &[Line], target: &Target) -> Result<Translation, Strin
     Ok(Translation {
         rules,
         notes,
+        idle_seconds: reader.idle_seconds,
+        self_borrow: reader.self_borrow,
         seats_feature: reader.features.seats().filter(|name| !name.is_empty()).cloned(),
         features: reader.features.offered,
     })
@@ -200,6 +198,17 @@ impl Reader<'_> {
             ("MAX", [count, _, kind, name]) => self.limit(number(count)?, line, kind, name),
             ("MAX_BORROW_HOURS", [_, hours]) => self.limit_loans(line, number(hours)?),
             ("ROAM_MAX_DAYS", [days, _]) => self.limit_loans(line, number(days)?.saturating_mul(24)),
+            ("TIMEOUT" | "TIMEOUTALL", [seconds]) => Ok(self.time_out(number(seconds)?, &Counter::Seats)),
+            ("TIMEOUT", [first, second]) => {
+                let seconds = number(if is_number(first) { first } else { second })?;
+                let counter = self.features.counter(line)?;
+                Ok(self.time_out(seconds, &counter))
+            }
+            ("BORROW_LOWWATER", [_, kept]) => {
+                let seats = self.target.amounts.get(&Counter::Seats).copied().unwrap_or(0);
+                self.let_borrow(line, seats.saturating_sub(number(kept)?))
+            }
+            ("ROAM_MAX_COUNT", [count, _]) => self.let_borrow(line, number(count)?),
             _ => Err(match form(keyword) {
                 Some(form) => format!("expected {keyword} {form}"),
                 None => "usher has no rule for this keyword".to_owned(),
@@ -339,6 +348,33 @@ impl Reader<'_> {
         Ok(lowest(maximum, count).or(is_project.then_some((LineResult::Differs, WITHOUT_PROJECT))))
     }
 
+    /// A license has one idle time, so the longest counts. In RLM, 0 means none.
+    fn time_out(&mut self, seconds: u32, counter: &Counter) -> Option<(LineResult, &'static str)> {
+        let differs = self.idle_seconds.is_some_and(|earlier| earlier != seconds) || *counter != Counter::Seats;
+        let longest = |earlier: u32| {
+            if earlier.min(seconds) == 0 {
+                0
+            } else {
+                earlier.max(seconds)
+            }
+        };
+        let most = u32::try_from(IDLE_MAX.secs_ceil()).unwrap_or(u32::MAX);
+        self.idle_seconds = Some(self.idle_seconds.map_or(seconds, longest).min(most));
+        differs.then_some((
+            LineResult::Differs,
+            "a license has one idle time; the longest in the file applies",
+        ))
+    }
+
+    fn let_borrow(&mut self, line: &Line, seats: u32) -> Read {
+        if self.features.counter(line)? != Counter::Seats {
+            return Err("users borrow a number of seats, not of a unit; set that number after the import".to_owned());
+        }
+        self.self_borrow = Some(seats.min(SELF_BORROW_MAX));
+        Ok((seats > SELF_BORROW_MAX)
+            .then_some((LineResult::Differs, "users can borrow at most 1,000 seats themselves")))
+    }
+
     /// As in FlexNet, the last line for a feature counts.
     fn limit_loans(&mut self, line: &Line, hours: u32) -> Read {
         let counter = self.features.counter(line)?;
@@ -383,6 +419,10 @@ fn form(keyword: &str) -> Option<&'static str> {
         "RESERVE" | "MAX" => "COUNT FEATURE TYPE NAME, with one name",
         "MAX_BORROW_HOURS" => "FEATURE HOURS",
         "ROAM_MAX_DAYS" => "DAYS PRODUCT",
+        "TIMEOUT" => "FEATURE SECONDS, or SECONDS PRODUCT",
+        "TIMEOUTALL" => "SECONDS",
+        "BORROW_LOWWATER" => "FEATURE COUNT",
+        "ROAM_MAX_COUNT" => "COUNT PRODUCT",
         _ => Kind::of_group(keyword).map(|_| "NAME MEMBER …")?,
     })
 }

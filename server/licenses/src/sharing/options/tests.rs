@@ -125,9 +125,34 @@ fn groups_of_users_and_hosts_can_share_a_name() {
 }
 
 #[test]
+fn timeouts_and_limits_of_borrowing_become_settings() {
+    let seats = Target {
+        units: UnitTerms::default(),
+        amounts: [(Counter::Seats, 10)].into(),
+        seats_feature: None,
+    };
+    for (file, expected) in [
+        ("TIMEOUTALL 900", (Some(900), None)),
+        ("TIMEOUT cad 7200\nTIMEOUTALL 900", (Some(7_200), None)),
+        ("TIMEOUT 3600 cad\nROAM_MAX_COUNT 2 cad", (Some(3_600), Some(2))),
+        ("TIMEOUT 0\nTIMEOUT 3600 cad", (Some(0), None)),
+        ("BORROW_LOWWATER cad 7", (None, Some(3))),
+        ("BORROW_LOWWATER cad 12", (None, Some(0))),
+        (
+            "RESERVE 1 cad USER ann\nTIMEOUT other 60\nROAM_MAX_COUNT 9 other",
+            (None, None),
+        ),
+    ] {
+        let made = translate(file, &seats).unwrap();
+        assert_eq!((made.idle_seconds, made.self_borrow), expected, "{file}");
+    }
+}
+
+#[test]
 fn each_untranslatable_line_gets_a_note() {
     let left_out = [
-        "TIMEOUTALL 900",
+        "LINGER cad 900",
+        "BORROW_LOWWATER cad 2",
         "EXCLUDE cad:VERSION=2.0 USER ann",
         "EXCLUDE \"cad VERSION=2.0\" USER ann",
         "EXCLUDE other USER ann",
@@ -157,7 +182,7 @@ fn each_untranslatable_line_gets_a_note() {
         notes(&file, LineResult::LeftOut),
         (1..=left_out.len()).collect::<Vec<_>>()
     );
-    assert_eq!((rules(&file), notes(&file, LineResult::NotNeeded)), (vec![], vec![25]));
+    assert_eq!((rules(&file), notes(&file, LineResult::NotNeeded)), (vec![], vec![26]));
 }
 
 #[test]

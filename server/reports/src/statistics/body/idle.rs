@@ -1,6 +1,7 @@
 //! Seats that were never needed.
 
 use serde::Serialize;
+use usher_analytics::HOUR_MS;
 use usher_analytics::duration::Durations;
 use utoipa::ToSchema;
 
@@ -28,10 +29,13 @@ pub(crate) struct Idle {
     idle_at_p95: Option<u32>,
     /// The share of the time in which all seats were in use, from 0 to 1.
     full_share: Option<f64>,
+    /// The seat-hours that paused applications gave back before they resumed. Omitted if there are none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    paused_seat_hours: Option<f64>,
 }
 
 impl Idle {
-    pub(in crate::statistics) fn of(about: AboutFigure, found: &Durations) -> Self {
+    pub(in crate::statistics) fn of(about: AboutFigure, found: &Durations, paused_ms: u64) -> Self {
         let total_ms = found.total_ms();
         let is_known = total_ms > 0;
         let (max, p95) = (found.max, found.enough_for(95));
@@ -45,6 +49,7 @@ impl Idle {
             idle_at_max: is_known.then(|| idle_at(max)),
             idle_at_p95: is_known.then(|| idle_at(p95)),
             full_share: is_known.then(|| rounded(found.full_ms as f64 / total_ms as f64)),
+            paused_seat_hours: (paused_ms > 0).then(|| rounded(paused_ms as f64 / HOUR_MS as f64)),
         }
     }
 }
