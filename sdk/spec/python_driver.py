@@ -60,6 +60,7 @@ class Driver:
 
     def __init__(self) -> None:
         self.options: Json = {}
+        self.blocks: list[Any] = []
         self.addresses: queue.SimpleQueue[str] = queue.SimpleQueue()
 
     def only(self, *names: str) -> Json:
@@ -122,6 +123,7 @@ class Driver:
             "reason": described(seat.reason),
             "entitlements": dict(seat.entitlements),
             "units": dict(seat.units),
+            "meters": seat.meters,
             "session": seat.session,
             "hardware_id": seat.hardware_id,
             "last_contact": timestamp(seat.last_contact),
@@ -140,6 +142,21 @@ class Driver:
     def do_refresh(self) -> None:
         self.seat.refresh()
 
+    def do_check(self) -> None:
+        self.seat.check()
+
+    def do_work(self) -> None:
+        block = self.seat.working()
+        block.__enter__()
+        self.blocks.append(block)
+
+    def do_rest(self) -> None:
+        self.blocks.pop().__exit__()
+
+    def do_borrow(self, days: str) -> Json:
+        loan = self.seat.borrow(int(days))
+        return {"session": loan.session, "unavailable_meters": loan.unavailable_meters}
+
     def do_allows(self, name: str) -> Json:
         return {"allows": self.seat.allows(name)}
 
@@ -149,8 +166,12 @@ class Driver:
     def do_reserve(self, meter: str, amount: str) -> None:
         self.reservation = self.seat.reserve(meter, json.loads(amount)).__enter__()
 
-    def do_used(self, cost: str) -> None:
+    def do_so_far(self, cost: str) -> None:
         self.reservation.used(json.loads(cost))
+
+    def do_used(self, cost: str) -> None:
+        self.do_so_far(cost)
+        self.reservation.__exit__(None, None, None)
 
     def do_unreserve(self) -> None:
         self.reservation.__exit__(RuntimeError, RuntimeError(), None)

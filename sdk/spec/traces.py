@@ -28,7 +28,7 @@ EPOCH = 1_800_000_000
 # The codes of permits and meters. The state machine treats them, and CERTIFICATE_EXPIRED, like any unknown code.
 OF_PERMITS = {"ACTIVATION_ENDED", "FINGERPRINT_NOT_ALLOWED", "MOVES_USED_UP", "UPDATES_ENDED", "WRONG_PRODUCT"}
 OF_METERS = {"HOLD_LOST", "HOLD_NOT_FOUND", "METER_LIMIT_REACHED", "METER_NOT_FOUND"}
-CODES = [*sorted(_BY_CODE.keys() - OF_PERMITS - OF_METERS - {"CERTIFICATE_EXPIRED"}), "A_LATER_CODE"]
+CODES = [*sorted(_BY_CODE.keys() - OF_PERMITS - OF_METERS - {"CERTIFICATE_EXPIRED", "LOAN_REFUSED"}), "A_LATER_CODE"]
 FAILURES = {
     "CONNECTION_FAILED": ConnectionFailed,
     "SIGNATURE_INVALID": SignatureInvalid,
@@ -65,11 +65,22 @@ class Recording:
                 pending = self._answer(last.call)
             elif isinstance(last, messages.CheckLoan):
                 pending = self._check(last.loan)
+            elif self.protocol.idle_seconds and self.random.random() < 0.5:
+                pending = self._pause()
+            elif self.random.random() < {Phase.HOLDING: 0.1, Phase.PAUSED: 0.6}.get(phase, 0):
+                loan = self._loan() if self.random.random() < 0.2 else None
+                pending = self._record({"hurry": _loan(loan), **self._follow()}, self.protocol.hurry(self.now, loan))
             else:
                 due = self.protocol.wake_in(self.now) or 0.0
                 self._pass(self.random.choice([due, due, due, due / 2, due + 400, due + 2_500]))
                 pending = self._record({"woke": True, **self._follow()}, self.protocol.woke(self.now))
         return {"seed": self.seed, "pace": asdict(self.pace), "chances": self.chances, "steps": self.steps}
+
+    def _pause(self) -> list[Action]:
+        self._pass(self.random.choice([0, 0, 100, 1_000]))
+        is_ready = self.protocol.is_ready_to_pause(self.now)
+        event = {"idle": is_ready, **self._follow()}
+        return self._record(event, self.protocol.pause(self.now) if is_ready else self.protocol.hurry(self.now))
 
     def _follow(self) -> Json:
         url = self.random.randrange(self.pace.urls)
@@ -96,7 +107,10 @@ class Recording:
         claims = SessionClaims(
             cluster, "p", "", "", "", f"ses_{session}", self.seq, iat, *ends, self.offline, 300, "", {}
         )
-        return Allowance(replace(claims, sum=self.has_units, ost=self.starts_offline), f"sid_{session}", "", ())
+        claims = replace(claims, sum=self.has_units, ost=self.starts_offline, idl=600 if self.seed % 2 else None)
+        return Allowance(
+            replace(claims, iof=self.offline == "lenient" and not self.has_units), f"sid_{session}", "", ()
+        )
 
     def _high_water_mark(self, allowance: Allowance) -> HighWaterMark:
         ago = self.random.choice([0, 100, 1_000, 4_000])
@@ -163,7 +177,7 @@ class Recording:
         return event, messages.Missed(FAILURES[code]("No."), maybe_sent, taken)
 
     def _record(self, event: Json, actions: list[Action]) -> list[Action]:
-        state, wake_in = self.protocol.standing.state(self.now).value, self.protocol.wake_in(self.now)
+        state, wake_in = self.protocol.shown.state(self.now).value, self.protocol.wake_in(self.now)
         then = {"actions": [_action(action) for action in actions], "state": state, "wake_in": wake_in}
         self.steps.append({"now": _reading(self.now), **event, "then": then})
         return actions
@@ -174,7 +188,7 @@ def _reading(reading: Reading) -> list[object]:
 
 
 def _claims(allowance: Allowance) -> Json:
-    names = ("iss", "sid", "seq", "iat", "exp", "gex", "off", "hb", "sum", "ost")
+    names = ("iss", "sid", "seq", "iat", "exp", "gex", "off", "hb", "sum", "ost", "idl", "iof")
     return {"session_id": allowance.session_id, **{name: getattr(allowance.claims, name) for name in names}}
 
 
@@ -198,11 +212,13 @@ def _action(action: Action) -> list[object]:
     if isinstance(action, (messages.Send, messages.GiveBack)):
         call, name = action.call, "send" if isinstance(action, messages.Send) else "give_back"
         more: dict[Kind, list[object]] = {
-            Kind.ACQUIRE: [call.replaces, call.may_wait],
+            Kind.ACQUIRE: [call.replaces, call.may_wait, call.resumes],
             Kind.WAIT: [call.position, call.seconds],
         }
         secret = call.request_id or call.session_id
         return [name, call.kind.value, call.url, call.timeout, secret, *more.get(call.kind, [])]
+    if isinstance(action, messages.LeaveSession):
+        return ["leave_session", action.keeps_token, _action(messages.GiveBack(action.release))]
     if isinstance(action, messages.Moved):
         return ["moved", action.position]
     if isinstance(action, messages.Save):

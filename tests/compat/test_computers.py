@@ -12,7 +12,7 @@ import pytest
 import usher_client
 from usher_client._machine import License, identify
 from usher_client.testing import hardware
-from usher_kit import REPOSITORY, Cluster, Json
+from usher_kit import REPOSITORY, Cluster, Json, until
 from usher_kit.released import extract
 
 RELEASE = "f7429d7"
@@ -84,3 +84,76 @@ def test_sdk_0_5_0_and_the_current_sdk_can_share_a_state_folder(released: Path, 
                 assert seat.license is not None and seat.license.licensee == "Ada"
         assert run(released, START, {**old, "url": nowhere}) == activation
         assert len(list((tmp_path / "state").glob("permit-*.json"))) == 1
+
+
+IDENTIFY = """
+from pathlib import Path
+from usher_client._machine import License, identify
+machine = identify(License("K-1", "K-1"), env={}, directory=Path(given["state"]), root=Path(given["root"]))
+machine.remember()
+print(json.dumps([machine.fingerprint.value, machine.hardware_hash]))
+"""
+LAPTOP = {"etc/machine-id": "3d1219c7c4c5404aaa1f6d2a48adfda4", "sys/block/nvme0n1/device/serial": "S4EWNX0R"}
+
+
+def card(address: str, kind: str) -> Json:
+    device = {"sys/devices/card/removable": kind, "sys/class/net/eth0/device": {"link": "/sys/devices/card"}}
+    return {**device, "sys/class/net/eth0/address": address}
+
+
+def wsl(address: str) -> Json:
+    kernel = {"proc/sys/kernel/osrelease": "6.6.87.2-microsoft-standard-WSL2", "proc/sys/kernel/hostname": "ADA-PC"}
+    return {**LAPTOP, **kernel, **card(address, "fixed")}
+
+
+@pytest.mark.parametrize("is_old_first", [True, False])
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        (wsl("00:15:5d:01:02:03"), wsl("00:15:5d:0a:0b:0c")),
+        ({**LAPTOP, **card("a4:bf:01:22:33:44", "removable")}, LAPTOP),
+    ],
+    ids=["a restart of WSL", "undocking"],
+)
+def test_both_releases_share_one_seat_on_a_computer_with_volatile_parts(
+    released: Path, tmp_path: Path, before: Json, after: Json, is_old_first: bool
+) -> None:
+    build(tmp_path / "before", before)
+    build(tmp_path / "after", after)
+
+    def old() -> list[str]:
+        return run(released, IDENTIFY, {"state": str(tmp_path / "state"), "root": str(tmp_path / "before")})
+
+    def new(root: str = "before") -> list[str | None]:
+        machine = identify(License("K-1", "K-1"), env={}, directory=tmp_path / "state", root=tmp_path / root)
+        machine.remember()
+        return [machine.fingerprint.value, machine.hardware_hash]
+
+    starts = [old(), new()] if is_old_first else [new(), old()]
+    later = new("after")
+    assert len({fingerprint for fingerprint, _ in (*starts, later)}) == 1
+    # Two different hardware hashes would be two seats.
+    assert len({hardware_hash for _, hardware_hash in starts} - {None}) == 1
+    assert new()[1] is None
+
+
+IS_ACTIVE_LATER = """
+import time
+with usher_client.seat(**given) as seat:
+    time.sleep(2.5)
+    print(json.dumps(seat.state.value))
+"""
+
+
+def test_sdk_0_5_0_is_never_paused_and_shares_a_seat_that_pauses(released: Path, binary: Path, tmp_path: Path) -> None:
+    with Cluster(binary, tmp_path / "cluster") as cluster:
+        cluster.command("product", "create", "studio")
+        cluster.command("plan", "create", "studio", "team", "--heartbeat", "1s", "--ttl", "1m", "--idle", "1s")
+        sold = cluster.command("license", "create", "--plan", "studio:team", "--new-customer", "Ada")
+        both: Json = {"state_dir": str(tmp_path / "state"), "root": str(cluster.root_file), "url": cluster.urls[0]}
+        both["license_key"] = sold["license_key"]
+        with usher_client.seat(**both) as seat:
+            with seat.working():
+                assert run(released, IS_ACTIVE_LATER, both) == "active"
+            until(lambda: seat.state is usher_client.State.PAUSED, "the pause")
+            until(lambda: not cluster.must("GET", f"/sessions?license={sold['id']}")["items"], "the free seat")

@@ -102,6 +102,21 @@ def test_a_leaver_is_charged_denied_by_later_pools_restored_and_erased(world: Wo
     vendor.refuses("person erase ann", "at a site an account name")
 
 
+def test_a_site_gets_the_idle_time_and_its_users_borrow_seats(world: World) -> None:
+    (vendor, sold), site = world.vendor(), world.site()
+    vendor.usher("plan update cad:pro --idle 30m --borrow-days 7")
+    grant(vendor, site, f"--license {sold}")
+    pool = site.usher("grant pool All --plan cad:pro --seats 2")
+    assert site.usher("plan show cad:pro")["idle_seconds"] == 1800
+    own = f"--license-key {pool['license_key']} --root vendor-root.json --url {site.url()}"
+    take = f"{PYTHON} -m usher_client borrow take --days 3 {own} --hardware-id laptop-of-a-traveller"
+    assert "its administrator can allow that" in site.shell(f"{take} 2>&1").stdout
+    site.usher("license rules self-borrow All 1")
+    assert "This machine has a seat of cad until" in site.run(take)
+    (loan,) = site.usher("license loans All")["items"]
+    assert loan["system_user"] and loan["borrowed_by"] == "client"
+
+
 def test_an_erased_user_stays_in_the_peak_that_the_vendor_gets(world: World) -> None:
     (vendor, sold), site = world.vendor(), world.site()
     grant(vendor, site, f"--license {sold}")

@@ -38,6 +38,7 @@ typedef struct usher_options usher_options;
 typedef struct usher_seat usher_seat;
 typedef struct usher_login usher_login;
 typedef struct usher_reservation usher_reservation;
+typedef struct usher_working usher_working;
 
 /* Pass this as a timeout to wait without a limit. */
 #define USHER_FOREVER UINT32_MAX
@@ -125,7 +126,8 @@ typedef enum usher_state {
     USHER_ACTIVE = 1,   /* The seat is held: the server answers, or the seat is borrowed or activated. */
     USHER_DEGRADED = 2, /* No server answered the last call. The work may continue. */
     USHER_GRACE = 3,    /* The offline grace is running. The work may continue. */
-    USHER_LOST = 4      /* The seat is lost. */
+    USHER_LOST = 4,     /* The seat is lost. */
+    USHER_PAUSED = 5    /* The seat was released while idle. Only for programs that call usher_seat_working. */
 } usher_state;
 
 /* Acquires a seat, or returns NULL. An activated machine starts from its permit and does not wait for the network.
@@ -143,8 +145,18 @@ int usher_seat_wait(const usher_seat *seat, uint32_t timeout_ms, usher_error **e
 int64_t usher_seat_next_position(const usher_seat *seat, uint32_t timeout_ms);
 
 usher_state usher_seat_state(const usher_seat *seat);
-/* Whether the licensed work may continue. If not, the error says why. */
+/*
+ * Whether the licensed work may continue. If not, the error says why. If the seat ran out while the computer slept,
+ * this asks the server once, for up to five seconds.
+ */
 bool usher_seat_check(const usher_seat *seat, usher_error **error);
+/*
+ * Marks work until the result is freed. Between such blocks, the seat is released after the plan's idle time. If it
+ * is paused, this takes a seat again, or returns NULL before the work begins. Otherwise it makes no call. Blocks may
+ * overlap, and may be freed after their seat.
+ */
+usher_working *usher_seat_working(const usher_seat *seat, usher_error **error);
+void usher_working_free(usher_working *working);
 /*
  * Asks the server for the license's current terms, for example after a purchase, and waits for the answer. After an
  * error the seat is still held, unless the server has ended it.
@@ -185,10 +197,11 @@ char *usher_seat_renewal_url(const usher_seat *seat);
 /* For an updater: whether the license covers a build of this day, such as "2027-01-31". */
 bool usher_seat_covers(const usher_seat *seat, const char *released, usher_error **error);
 
-/* An object with state, reason (an error), entitlements, units, position, session, activation, trial, days_left,
- * overdue, clock_set_back, updates_until, renewal_url, hardware_id, expires_at, offline_until, last_contact, the signed
- * token or permit as token, its chain, warnings (texts), and license with id, customer, product, plan, plan_name,
- * expires_at, licensee, seats, seats_in_use, key_hint and updates_until (a day). Times are seconds since 1970. */
+/* An object with state, reason (an error), entitlements, units, meters (names), position, session, activation, trial,
+ * days_left, overdue, clock_set_back, updates_until, renewal_url, hardware_id, expires_at, offline_until, last_contact,
+ * the signed token or permit as token, its chain, warnings (texts), and license with id, customer, product, plan,
+ * plan_name, expires_at, licensee, seats, seats_in_use, key_hint and updates_until (a day). Times are seconds since
+ * 1970. */
 char *usher_seat_json(const usher_seat *seat);
 
 /*
@@ -217,11 +230,14 @@ usher_reservation *usher_seat_reserve(const usher_seat *seat, const char *meter,
  * cost is out of range or the reservation has ended. After a cost out of range, freeing counts the reserved amount.
  */
 bool usher_reservation_used(const usher_reservation *reservation, uint64_t cost, usher_error **error);
-/* Gives the amount back, unless the reservation has ended. A second call does nothing. */
+/* States the running total of a stream, and keeps the reservation open. A total below an earlier one is refused. */
+bool usher_reservation_so_far(const usher_reservation *reservation, uint64_t total, usher_error **error);
+/* Counts the last running total and gives the rest back, unless the reservation has ended. A second call does nothing.
+ */
 void usher_reservation_free(usher_reservation *reservation);
 /*
  * Asks the server for the meter's balance: an object with name, unlimited, allowance, used (in this period, by all
- * computers), left (without overage), held (set aside by all processes), overage, overage_left, resets_at and
+ * computers), left (without overage), held (set aside, and not in left), overage, overage_left, resets_at and
  * confirmed. A limit or a time that does not exist is null. Without a server, it is the last stored balance, left is
  * what this process can still spend, and confirmed is false.
  */
@@ -253,6 +269,11 @@ bool usher_forget_key(const usher_options *options, usher_error **error);
  * with session, product, plan and until. On an activation plan, the same functions activate the machine and return its
  * permit; session is then the activation's id, and until is null for an endless permit. */
 
+/*
+ * Turns the running seat into a loan of 1 to 365 days, if the license's rules allow that, and returns the loan. Its
+ * unavailable_meters names the meters that will fail during the loan. After an error, the seat is as it was.
+ */
+char *usher_seat_borrow(const usher_seat *seat, uint32_t days, usher_error **error);
 /* The request that the user enters in the portal. */
 char *usher_borrow_request(const usher_options *options, usher_error **error);
 /* Verifies and stores the file that answers the request, and returns the loan. */

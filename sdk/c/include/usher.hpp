@@ -32,7 +32,8 @@ enum class State {
     Active = USHER_ACTIVE,
     Degraded = USHER_DEGRADED,
     Grace = USHER_GRACE,
-    Lost = USHER_LOST
+    Lost = USHER_LOST,
+    Paused = USHER_PAUSED
 };
 
 // Whether the licensed work may continue.
@@ -205,10 +206,15 @@ class Reservation {
 
     // Counts the real cost, and ends the reservation. It never fails for lack of credit or of a network.
     void used(Amount cost) { detail::call(usher_reservation_used, reservation_.get(), cost.get()); }
+    // States the running total of a stream. The destructor counts the last one.
+    void so_far(Amount total) { detail::call(usher_reservation_so_far, reservation_.get(), total.get()); }
 
   private:
     detail::Owned<usher_reservation> reservation_;
 };
+
+// Work that needs the seat, from Seat::working() until the destructor.
+using Working = detail::Owned<usher_working>;
 
 class Seat {
   public:
@@ -226,6 +232,10 @@ class Seat {
     [[nodiscard]] State state() const noexcept { return static_cast<State>(usher_seat_state(get())); }
     // Throws unless the licensed work may continue.
     void check() const { detail::call(usher_seat_check, get()); }
+    // Marks work until the result is destroyed. If the seat is paused, takes one again or throws.
+    [[nodiscard]] Working working() const { return {detail::call(usher_seat_working, get()), usher_working_free}; }
+    // Turns the seat into a loan, if the license's rules allow that. Returns the loan as JSON, as in usher.h.
+    std::string borrow(uint32_t days) { return detail::text(usher_seat_borrow, seat_.get(), days); }
     // Asks the server for the license's current terms, for example after a purchase, and waits for the answer.
     void refresh() const { detail::call(usher_seat_refresh, get()); }
     // Deactivates this machine and releases the seat. Returns false if there is neither a paid permit nor a kept key.
@@ -274,6 +284,8 @@ class Seat {
         return usher_seat_units(get(), unit.c_str());
     }
 
+    // The names of the license's meters, without a call.
+    [[nodiscard]] std::vector<std::string> meters() const { return detail::items(json(), "/meters"); }
     // Counts the amount, or throws and counts nothing.
     void spend(const std::string &meter, Amount amount) const {
         detail::call(usher_seat_spend, get(), meter.c_str(), amount.get());

@@ -1,17 +1,30 @@
-//! `usher_borrow_*`.
+//! `usher_seat_borrow` and `usher_borrow_*`.
 
 use std::ffi::{c_char, c_int};
 
 use serde_json::{Value, json};
-use usher_client::Loan;
+use usher_client::{Loan, Seat};
 
-use crate::boundary::{ErrorOut, Text, guarded, guarded_text};
+use crate::boundary::{ErrorOut, Text, guarded, guarded_text, required};
 use crate::options::{COptions, read};
 use crate::unix_time::seconds;
 
 pub(crate) fn described(loan: &Loan) -> Value {
     let until = (!loan.is_endless).then(|| seconds(loan.until));
-    json!({"session": loan.session, "product": loan.product, "plan": loan.plan, "until": until})
+    json!({
+        "session": loan.session,
+        "product": loan.product,
+        "plan": loan.plan,
+        "until": until,
+        "unavailable_meters": loan.unavailable_meters,
+    })
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn usher_seat_borrow(seat: Option<&Seat>, days: u32, error: ErrorOut<'_>) -> *mut c_char {
+    guarded_text(error, || {
+        Ok(Some(described(&required(seat, "seat")?.borrow(days)?).to_string()))
+    })
 }
 
 #[unsafe(no_mangle)]

@@ -20,3 +20,4 @@ mod seat;
 #[cfg(feature = "testing")]
 mod testing;
 mod unix_time;
+mod working;

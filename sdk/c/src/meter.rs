@@ -85,11 +85,20 @@ extern "C" fn usher_seat_reserve(seat: Option<&Seat>, meter: Text, amount: u64, 
 }
 
 #[unsafe(no_mangle)]
+extern "C" fn usher_reservation_so_far(reservation: *const c_void, total: u64, error: ErrorOut<'_>) -> bool {
+    guarded(error, false, || {
+        required((!reservation.is_null()).then_some(()), "reservation")?;
+        open().get_mut(&reservation.addr()).ok_or_else(ended)?.so_far(total)?;
+        Ok(true)
+    })
+}
+
+#[unsafe(no_mangle)]
 extern "C" fn usher_reservation_used(reservation: *const c_void, cost: u64, error: ErrorOut<'_>) -> bool {
     guarded(error, false, || {
         required((!reservation.is_null()).then_some(()), "reservation")?;
         let mut table = open();
-        table.get_mut(&reservation.addr()).ok_or_else(ended)?.set_cost(cost)?;
+        table.get_mut(&reservation.addr()).ok_or_else(ended)?.so_far(cost)?;
         end(table, reservation);
         Ok(true)
     })

@@ -20,6 +20,7 @@ const fn number(state: State) -> c_int {
         State::Degraded => 2,
         State::Grace => 3,
         State::Lost => 4,
+        State::Paused => 5,
     }
 }
 
@@ -32,11 +33,12 @@ fn entitlement(seat: Option<&Seat>, name: &Text) -> Option<Entitlement> {
 type Member = fn(&Seat) -> Value;
 
 /// The members of `usher_seat_json`.
-const MEMBERS: [(&str, Member); 21] = [
+const MEMBERS: [(&str, Member); 22] = [
     ("state", |seat| seat.state().to_string().into()),
     ("reason", |seat| seat.reason().as_ref().map(described).into()),
     ("entitlements", |seat| json!(seat.entitlements())),
     ("units", |seat| json!(seat.units())),
+    ("meters", |seat| seat.meter_names().into()),
     ("warnings", |seat| seat.warnings().into()),
     ("position", |seat| seat.position().into()),
     ("session", |seat| seat.session().into()),

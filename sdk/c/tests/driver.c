@@ -5,12 +5,14 @@
 
 #include "clock.h"
 
-static const char *const STATES[] = {"idle", "active", "degraded", "grace", "lost"};
+static const char *const STATES[] = {"idle", "active", "degraded", "grace", "lost", "paused"};
 
 static usher_options *options;
 static usher_seat *seat;
 static usher_login *login;
 static usher_reservation *reservation;
+static usher_working *blocks[8];
+static int open_blocks;
 static usher_error *error;
 static char *words[4];
 
@@ -95,6 +97,15 @@ static bool act(void) {
         seat = is("start") ? usher_start(options, &error) : usher_acquire(options, &error);
     } else if (is("refresh")) {
         usher_seat_refresh(seat, &error);
+    } else if (is("check")) {
+        usher_seat_check(seat, &error);
+    } else if (is("work")) {
+        blocks[open_blocks] = usher_seat_working(seat, &error);
+        open_blocks += error == NULL;
+    } else if (is("rest")) {
+        usher_working_free(blocks[--open_blocks]);
+    } else if (is("so-far")) {
+        usher_reservation_so_far(reservation, amount(1), &error);
     } else if (is("spend")) {
         usher_seat_spend(seat, words[1], amount(2), &error);
     } else if (is("reserve")) {
@@ -136,6 +147,8 @@ static void answer(void) {
         print("{\"machines\":", usher_machines(options, &error), "}");
     } else if (is("deactivate")) {
         print_flag("deactivated", deactivate());
+    } else if (is("borrow")) {
+        print("", usher_seat_borrow(seat, (uint32_t)number(1), &error), "");
     } else if (is("borrow-request")) {
         print("{\"request\":\"", usher_borrow_request(options, &error), "\"}");
     } else if (is("borrow-import")) {

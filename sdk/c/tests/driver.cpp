@@ -15,7 +15,7 @@ std::string member(const std::string &name, const std::string &json) { return '{
 std::string flag(const std::string &name, bool value) { return member(name, value ? "true" : "false"); }
 
 std::string named(usher::State state) {
-    return quoted(std::array{"idle", "active", "degraded", "grace", "lost"}.at(static_cast<size_t>(state)));
+    return quoted(std::array{"idle", "active", "degraded", "grace", "lost", "paused"}.at(static_cast<size_t>(state)));
 }
 
 class Driver {
@@ -57,6 +57,10 @@ class Driver {
             {"acquire", [&] { seat_ = usher::Seat(nullptr), seat_ = options_.acquire(); }},
             {"start", [&] { seat_ = usher::Seat(nullptr), seat_ = options_.start(); }},
             {"refresh", [&] { seat_.refresh(); }},
+            {"check", [&] { seat_.check(); }},
+            {"work", [&] { blocks_.push_back(seat_.working()); }},
+            {"rest", [&] { blocks_.pop_back(); }},
+            {"so-far", [&] { reservation_.so_far(amount(1)); }},
             {"spend", [&] { seat_.spend(words_[1], amount(2)); }},
             {"reserve", [&] { reservation_ = seat_.reserve(words_[1], amount(2)); }},
             {"used", [&] { reservation_.used(amount(1)); }},
@@ -82,6 +86,7 @@ class Driver {
             {"meter", [&] { return balance(); }},
             {"machines", [&] { return member("machines", options_.machines()); }},
             {"deactivate", [&] { return flag("deactivated", deactivate()); }},
+            {"borrow", [&] { return seat_.borrow(static_cast<uint32_t>(number(1))); }},
             {"borrow-request", [&] { return member("request", quoted(options_.borrow_request())); }},
             {"borrow-import", [&] { return options_.borrow_import(words_[1]); }},
             {"borrow-current", [&] { return options_.borrow_current().value_or(member("session", "null")); }},
@@ -176,6 +181,7 @@ class Driver {
     std::array<std::string, 4> words_;
     usher::Options options_;
     usher::Reservation reservation_{nullptr};
+    std::vector<usher::Working> blocks_;
     usher::Seat seat_{nullptr};
     usher::Login login_{nullptr};
 };

@@ -24,7 +24,7 @@ public sealed class Balance
     /// <summary>What this process can still spend of the allowance and the top-ups, without overage.</summary>
     public long? Left => balance["left"].Integer;
 
-    /// <summary>What all processes have set aside, for reservations and for offline use.</summary>
+    /// <summary>What other processes and open reservations have set aside. It is not a part of what is left.</summary>
     public long Held => balance["held"].Integer.GetValueOrDefault();
 
     /// <summary>The part of <see cref="Used"/> that is overage.</summary>

@@ -51,4 +51,7 @@ public sealed class Loan
 
     /// <summary>When the loan or permit ends. An endless permit has no end.</summary>
     public DateTimeOffset? Until => loan["until"].Time;
+
+    /// <summary>After <see cref="Seat.BorrowAsync"/>: the meters that will fail during the loan.</summary>
+    public IReadOnlyList<string> UnavailableMeters => loan["unavailable_meters"].Items(name => name.ToString());
 }

@@ -61,6 +61,9 @@ public sealed class FakeUsher : IDisposable
     /// <summary>Sets the end of the license's updates.</summary>
     public void SetUpdatesUntil(DateTimeOffset end) => Control("updates_until", end.ToUnixTimeSeconds());
 
+    /// <summary>Sets the plan's idle time. It takes effect with the server's next answer.</summary>
+    public void SetIdle(TimeSpan time) => Control("idle", time.TotalSeconds);
+
     /// <summary>
     /// Sets whether the server is reachable. An unreachable server closes every connection without an answer.
     /// </summary>

@@ -24,7 +24,11 @@ public sealed class Reservation :
     /// <inheritdoc cref="Used"/>
     public Task UsedAsync(long cost) => Bridge.CallToEndAsync("used", handle, ("cost", cost));
 
-    /// <summary>Gives the amount back, unless the reservation has ended.</summary>
+    /// <summary>States the running total of a stream, and keeps the reservation open.</summary>
+    /// <exception cref="ConfigurationException">The total is below an earlier one, or the reservation has ended.</exception>
+    public void SoFar(long total) => Bridge.Call("so_far", handle, ("total", total));
+
+    /// <summary>Counts the last running total and gives the rest back, unless the reservation has ended.</summary>
     public void Dispose() => Bridge.Call("free", handle);
 
 #if NET

@@ -61,6 +61,9 @@ public sealed class Seat :
     public IReadOnlyDictionary<string, long> Units =>
         Read("units").Members.ToDictionary(pair => pair.Key, pair => (long)pair.Value!);
 
+    /// <summary>The names of the license's meters, without a call.</summary>
+    public IReadOnlyList<string> Meters => Read("meters").Items(name => name.ToString());
+
     /// <summary>The seat's license.</summary>
     public LicenseInfo? License => Read("license") is { Value: not null } license ? new LicenseInfo(license) : null;
 
@@ -117,9 +120,33 @@ public sealed class Seat :
     /// <inheritdoc cref="AcquireAsync"/>
     public static Seat Acquire(SeatOptions? options = null) => Acquiring(options, CancellationToken.None)();
 
-    /// <summary>Throws unless the licensed work may continue.</summary>
+    /// <summary>
+    /// Throws unless the licensed work may continue. If the seat ran out while the computer slept, this asks the server
+    /// once, for up to five seconds.
+    /// </summary>
     /// <exception cref="SeatLostException">No seat is held.</exception>
     public void Check() => Bridge.Call("check", handle);
+
+    /// <summary>
+    /// Marks work until the result is disposed. Between such blocks, the seat is released after the plan's idle time.
+    /// If it is paused, this takes a seat again. Otherwise it makes no call.
+    /// </summary>
+    /// <exception cref="UsherException">There is no seat, so the work must not begin.</exception>
+    public IDisposable Working() => new Block(Bridge.Call("work", handle));
+
+    /// <inheritdoc cref="Working"/>
+    public Task<IDisposable> WorkingAsync(CancellationToken cancellationToken = default) =>
+        Bridge.Call("work_at_once", handle) is { Value: not null } opened
+            ? Task.FromResult<IDisposable>(new Block(opened))
+            : Bridge.CallAsync<IDisposable>("work", late => new Block(late), cancellationToken, handle);
+
+    /// <summary>
+    /// Borrows the seat for 1 to 365 days, so that the application runs without a network. The license's rules must
+    /// allow that.
+    /// </summary>
+    /// <exception cref="UsherException">The seat is not borrowed, and is as it was.</exception>
+    public Task<Loan> BorrowAsync(int days) =>
+        Bridge.CallAsync("borrow", loan => new Loan(loan), CancellationToken.None, handle, ("days", days));
 
     /// <summary>
     /// Asks the server for the license's current terms, for example after a purchase. Changed terms also raise

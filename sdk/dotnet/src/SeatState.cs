@@ -2,7 +2,7 @@ using System;
 
 namespace Usher;
 
-/// <summary>The work may continue while the seat is active, degraded or in its grace.</summary>
+/// <summary>The work may continue unless the seat is idle or lost.</summary>
 public enum SeatState
 {
     /// <summary>The seat was released.</summary>
@@ -19,6 +19,9 @@ public enum SeatState
 
     /// <summary>The seat is lost.</summary>
     Lost,
+
+    /// <summary>The seat was released while idle. Only for programs that call <see cref="Seat.Working"/>.</summary>
+    Paused,
 }
 
 /// <summary>A change of a seat's state.</summary>

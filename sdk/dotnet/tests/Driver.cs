@@ -13,6 +13,7 @@ namespace Usher.Tests;
 internal sealed class Driver : IProgress<int>
 {
     private readonly SeatOptions options = new();
+    private readonly Stack<IDisposable> blocks = new();
     private BlockingCollection<StateChangedEventArgs> changes = [];
     private BlockingCollection<int> positions = [];
     private Action? cancel;
@@ -78,7 +79,7 @@ internal sealed class Driver : IProgress<int>
     private static Dictionary<string, object?> Written(Seat seat) => Of(
         ("state", Written(seat.State)), ("reason", Written(seat.Reason)), ("entitlements", seat.Entitlements),
         ("session", seat.Session), ("hardware_id", seat.HardwareId), ("last_contact", Written(seat.LastContact)),
-        ("units", seat.Units), ("warnings", seat.Warnings),
+        ("units", seat.Units), ("meters", seat.Meters), ("warnings", seat.Warnings),
         ("activation", seat.Activation), ("trial", seat.IsTrial), ("days_left", seat.DaysLeft),
         ("overdue", seat.IsOverdue), ("clock_set_back", seat.IsClockSetBack), ("updates_until", Written(seat.UpdatesUntil)),
         ("offline_until", Written(seat.OfflineUntil)), ("renewal_url", seat.RenewalUrl?.OriginalString),
@@ -115,6 +116,21 @@ internal sealed class Driver : IProgress<int>
             case "refresh":
                 await seat!.RefreshAsync();
                 return null;
+            case "check":
+                seat!.Check();
+                return null;
+            case "work":
+                blocks.Push(await seat!.WorkingAsync());
+                return null;
+            case "rest":
+                blocks.Pop().Dispose();
+                return null;
+            case "so-far":
+                reservation!.SoFar(Amount(word));
+                return null;
+            case "borrow":
+                var loan = await seat!.BorrowAsync((int)Amount(word));
+                return Of(("session", loan.Session), ("unavailable_meters", loan.UnavailableMeters));
             case "spend":
                 await seat!.SpendAsync(word, Amount(words[2]));
                 return null;

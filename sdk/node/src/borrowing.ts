@@ -9,6 +9,8 @@ export interface Loan {
   plan: string;
   /** An endless permit has no end. */
   until?: Date;
+  /** After `seat.borrow`: the meters that will fail during the loan, because this computer holds nothing of them. */
+  unavailableMeters: string[];
 }
 
 /** Borrows a seat for a machine without a network, or activates one. */

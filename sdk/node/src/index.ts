@@ -10,3 +10,4 @@ export type { Balance, Reservation } from './meters';
 export type { Cancellation, Options } from './options';
 export { acquire, type Entitlement, type LicenseInfo, type Seat, type State, type StateChange } from './seat';
 export type { Machine } from './values';
+export type { Working } from './working';

@@ -1,4 +1,6 @@
-import { callAsync } from './bridge';
+import { call, callAsync } from './bridge';
+
+type Call = (name: string, members: Record<string, unknown>) => unknown;
 
 /** The balance of a meter. */
 export interface Balance {
@@ -11,7 +13,7 @@ export interface Balance {
   used: number;
   /** What this process can still spend of the allowance and the top-ups, without overage. */
   left?: number;
-  /** What all processes have set aside, for reservations and for offline use. */
+  /** What other processes and open reservations have set aside. It is not a part of what is left. */
   held: number;
   /** The part of `used` that is overage. */
   overage: number;
@@ -41,7 +43,12 @@ export class Reservation implements AsyncDisposable {
     await this.#inTurn('used', { cost: sendable(cost) });
   }
 
-  /** Gives the amount back, unless the reservation has ended. */
+  /** States the running total of a stream, and keeps the reservation open. A total below an earlier one is refused. */
+  async soFar(total: number): Promise<void> {
+    await this.#inTurn('so_far', { total: sendable(total) }, call);
+  }
+
+  /** Counts the last running total and gives the rest back, unless the reservation has ended. */
   async giveBack(): Promise<void> {
     await this.#inTurn('free', {});
   }
@@ -51,8 +58,8 @@ export class Reservation implements AsyncDisposable {
   }
 
   /** Each call has its own thread, so without turns `giveBack` could overtake a `used` that was not awaited. */
-  #inTurn(name: string, members: Record<string, unknown>): Promise<unknown> {
-    const run = () => callAsync(name, { handle: this.#handle, ...members });
+  #inTurn(name: string, members: Record<string, unknown>, make: Call = callAsync): Promise<unknown> {
+    const run = () => make(name, { handle: this.#handle, ...members });
     this.#last = this.#last.then(run, run);
     return this.#last;
   }

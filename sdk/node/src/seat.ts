@@ -1,12 +1,14 @@
 import { EventEmitter } from 'node:events';
 import { inspect } from 'node:util';
+import type { Loan } from './borrowing';
 import { call, callAsync, type Described, errorOf, later, seconds } from './bridge';
 import type { UsherError } from './errors';
 import { type Balance, Reservation, sendable } from './meters';
 import { type Cancellation, type Options, settings } from './options';
+import { Working } from './working';
 
-/** The work may continue while the seat is `active`, `degraded` or in `grace`. */
-export type State = 'idle' | 'active' | 'degraded' | 'grace' | 'lost';
+/** The work may continue unless the seat is `idle` or `lost`. Only a program that calls `working` sees `paused`. */
+export type State = 'idle' | 'active' | 'degraded' | 'grace' | 'lost' | 'paused';
 
 /** A feature, a limit or a text. */
 export type Entitlement = true | number | string;
@@ -88,9 +90,31 @@ export class Seat extends EventEmitter<{ change: [StateChange]; lost: [StateChan
     return described && errorOf(described);
   }
 
-  /** Throws a `SeatLostError` unless the licensed work may continue. */
+  /**
+   * Throws a `SeatLostError` unless the licensed work may continue. If the seat ran out while the computer slept, this
+   * asks the server once, and blocks for up to five seconds. `working` does the same without blocking.
+   */
   check(): void {
     call('check', { handle: this.#handle });
+  }
+
+  /**
+   * Marks work: `using work = await seat.working()`. Between such blocks, the seat is released after the plan's idle
+   * time. If it is paused, this takes a seat again, or rejects before the work begins. Otherwise it makes no call.
+   */
+  async working({ signal }: Cancellation = {}): Promise<Working> {
+    type Opened = { handle: number };
+    const seat = { handle: this.#handle };
+    const opened = call<Opened | undefined>('work_at_once', seat) ?? (await callAsync<Opened>('work', seat, signal));
+    return new Working(opened.handle);
+  }
+
+  /**
+   * Borrows the seat for 1 to 365 days, so that the application runs without a network. The license's rules must allow
+   * that. After an error, the seat is as it was.
+   */
+  async borrow({ days }: { days: number }): Promise<Loan> {
+    return callAsync('borrow', { handle: this.#handle, days: sendable(days) });
   }
 
   /**
@@ -141,6 +165,11 @@ export class Seat extends EventEmitter<{ change: [StateChange]; lost: [StateChan
   /** The units that the seat holds, with counted features at their cost; none while no seat is held. */
   get units(): Readonly<Record<string, number>> {
     return this.#read('units') ?? {};
+  }
+
+  /** The names of the license's meters, without a call. */
+  get meters(): readonly string[] {
+    return this.#read('meters') ?? [];
   }
 
   /**

@@ -78,6 +78,11 @@ export class FakeUsher implements Disposable {
     this.#control('updates_until', end.getTime() / 1000);
   }
 
+  /** Sets the plan's idle time. It takes effect with the server's next answer. */
+  setIdle(milliseconds: number): void {
+    this.#control('idle', seconds('milliseconds', milliseconds));
+  }
+
   /** Sets whether the server is reachable. An unreachable server closes every connection without an answer. */
   setReachable(reachable: boolean): void {
     this.#control('reachable', reachable);

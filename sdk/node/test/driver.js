@@ -5,6 +5,7 @@ const usher = require('../dist');
 const { call } = require('../dist/bridge');
 
 const options = {};
+const blocks = [];
 let seat;
 let starting;
 let login;
@@ -27,7 +28,7 @@ function written(value) {
   return Object.fromEntries(Object.entries(value).map(([name, member]) => [snake(name), written(member)]));
 }
 
-const MEMBERS = `state reason entitlements units session hardwareId lastContact activation trial daysLeft overdue
+const MEMBERS = `state reason entitlements units meters session hardwareId lastContact activation trial daysLeft overdue
   clockSetBack updatesUntil offlineUntil renewalUrl warnings`.split(/\s+/);
 const borrowing = () => new usher.Borrowing(options);
 
@@ -88,6 +89,13 @@ const commands = {
     reservation = await seat.reserve(meter, Number(amount));
   },
   used: (cost) => reservation.used(Number(cost)),
+  'so-far': (total) => reservation.soFar(Number(total)),
+  check: () => seat.check(),
+  async work() {
+    blocks.push(await seat.working());
+  },
+  rest: () => blocks.pop().end(),
+  borrow: (days) => seat.borrow({ days: Number(days) }),
   unreserve: () => reservation.giveBack(),
   meter: async (name) => ({
     allowance: null,

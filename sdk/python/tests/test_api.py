@@ -64,7 +64,7 @@ def test_only_cryptography_is_needed_on_linux() -> None:
 
 def test_states_say_whether_work_may_continue() -> None:
     entitled = [state.value for state in usher_client.State if state.entitled]
-    assert entitled == ["active", "degraded", "grace"]
+    assert entitled == ["active", "degraded", "grace", "paused"]
     with pytest.raises(ValueError, match="sleeping"):
         usher_client.State("sleeping")
 

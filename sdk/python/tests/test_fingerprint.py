@@ -98,6 +98,18 @@ def test_copies_of_a_disk_image_share_a_fingerprint_but_not_a_hardware_hash() ->
     assert (len({case["fingerprint"] for case in copies}), len({case["mark"] for case in copies})) == (2, 6)
 
 
+@pytest.mark.parametrize("computer", ["WSL", "a laptop"])
+def test_volatile_parts_change_no_fingerprint_and_make_no_second_hardware_hash(computer: str) -> None:
+    starts = [case for case in CASES if case["name"].startswith(f"volatile: {computer}")]
+    assert len(starts) > len({case["fingerprint"] for case in starts}) == 1
+    assert len({case["mark"] for case in starts} - {None}) <= 1
+
+
+def test_copies_of_a_wsl_image_keep_its_stored_fingerprint_and_differ_in_their_hardware_hash() -> None:
+    copies = [case for case in CASES if "WSL image" in case["name"] and case["fingerprint"] == "ab" * 32]
+    assert len({case["mark"] for case in copies} - {None}) == 2
+
+
 def test_only_a_measured_machine_sends_a_hardware_hash(server: FakeUsher, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("usher_client._machine.is_container", lambda _: True)
     server.seat().acquire().release()

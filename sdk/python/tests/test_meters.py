@@ -70,7 +70,7 @@ def test_a_reservation_costs_its_amount_unless_it_is_used_or_fails(server: FakeU
             seat.release()
         with pytest.raises(SeatLost):
             seat.spend("pages", 1)
-    assert server.used["pages"] == 123
+    assert server.used["pages"] == 153
 
 
 @pytest.mark.parametrize("amount", [True, 1.0, "1", None])
@@ -117,7 +117,8 @@ def test_an_idle_hold_is_reported_daily(server: FakeUsher, clock: ManualClock) -
     server.plan.seat, server.plan.offline_amounts = "activation", {"pages": 50}
     with server.seat() as seat:
         eventually(lambda: "report" in calls(server))
-        assert seat.meter("pages").held == 50
+        assert seat.meter("pages").confirmed
+        assert server._meters.balance("pages")["held"] == 50
         reports = calls(server).count("report")
         clock.advance(hours=24)
         eventually(lambda: calls(server).count("report") > reports)

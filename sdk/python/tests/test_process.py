@@ -332,7 +332,7 @@ def test_a_script_name_with_odd_bytes_gets_a_seat(realtime: FakeUsher, tmp_path:
 )
 def test_the_sdk_loads_only_what_is_used(realtime: FakeUsher, source: str, also: Set[str]) -> None:
     slow = {"asyncio", "multiprocessing", "http.server", "pytest", "unittest", "requests", "httpx", *also}
-    slow |= {f"usher_client.{name}" for name in ("_login", "_borrowing", "_doctor", "_meters", "compat")}
+    slow |= {f"usher_client.{name}" for name in ("_login", "_borrowing", "_loans", "_doctor", "_meters", "compat")}
     # On Python 3.14, `logging` loads `dataclasses`.
     before = f"import logging, sys; slow = {slow} - set(sys.modules)"
     program = Program(f"{before}; {source}; print(sorted(slow & set(sys.modules)))", realtime.environment)

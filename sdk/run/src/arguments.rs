@@ -27,6 +27,7 @@ Examples:
   usher run --root vendor-root.json --license-key-file key -- ./render --frames 1-100
   usher run --root vendor-root.json --on-lost stop --stop-after 5m -- ./solver
   usher run --root vendor-root.json --use cores=16 --wait 10m -- ./solver
+  usher run --root vendor-root.json --borrow 7 -- ./studio
   usher run --root vendor-root.json --released 2027-01-31 -- ./studio
   usher run --root vendor-root.json --wait-children -- ./start-studio.sh")]
 pub struct Run {
@@ -87,6 +88,10 @@ pub struct Run {
     /// How long to wait if the license is full or no server answers [default: no waiting]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) wait: Option<Duration>,
+
+    /// Borrow the seat for this many days, so that later runs need no network; the license's rules must allow it
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=365))]
+    pub(crate) borrow: Option<u32>,
 
     /// The project that the use is charged to [env: USHER_PROJECT]
     #[arg(long, value_name = "NAME", value_parser = not_empty)]

@@ -6,6 +6,7 @@ mod arguments;
 mod attend;
 mod command;
 mod failure;
+mod loan;
 mod notice;
 
 use std::io::IsTerminal;
@@ -38,6 +39,9 @@ impl Run {
         if self.stop_after.is_some() && self.on_lost != OnLost::Stop {
             return Err(Failure::Usage("--stop-after needs --on-lost stop".to_owned()));
         }
+        if self.borrow.is_some() && !self.verifies() {
+            return Err(Failure::Usage("--borrow needs --root or --product-file".to_owned()));
+        }
         notice::show_warnings();
         let options = self.options()?;
         // From here on, a signal does not end this process immediately: the seat must be released first.
@@ -46,6 +50,9 @@ impl Run {
         let seat = options.start().map_err(|error| Failure::Usage(error.advice()))?;
         if let Some(code) = wait_for_seat(&seat, &mut supervisor, self.wait.is_some()).map_err(no_seat)? {
             return Ok(supervisor.finish(code));
+        }
+        if let Some(days) = self.borrow {
+            notice::tell_of_loan(&loan::borrow(&options, &seat, days).map_err(no_seat)?);
         }
         let (token, chain) = seat.token().unwrap_or_default();
         if !self.verifies() {

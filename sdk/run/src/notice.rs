@@ -6,7 +6,7 @@ use std::sync::Mutex;
 
 use log::{Level, LevelFilter, Log, Metadata, Record};
 use trust::{Expectations, RootSet, UnixSeconds};
-use usher_client::Seat;
+use usher_client::{Loan, Seat};
 
 /// Writes a line to standard error. Control characters are replaced, so that a server's text cannot control the
 /// terminal.
@@ -60,6 +60,20 @@ pub(crate) fn tell_of_trial(seat: &Seat) {
         "The command runs on a trial{left}. To use a license, set {variable} to its key.{}",
         shop.unwrap_or_default()
     ));
+}
+
+/// Says how long the seat is borrowed, and what does not work during that time.
+pub(crate) fn tell_of_loan(loan: &Loan) {
+    if let Ok(end) = jiff::Timestamp::try_from(loan.until) {
+        remark(&format!(
+            "The seat is borrowed until {}.",
+            end.strftime("%Y-%m-%d %H:%M UTC")
+        ));
+    }
+    if !loan.unavailable_meters.is_empty() {
+        let names = loan.unavailable_meters.join(", ");
+        remark(&format!("warning: these meters do not work during the loan: {names}."));
+    }
 }
 
 /// Warns that answers are not verified. This is only a warning, so that scripts written before `--root` existed keep

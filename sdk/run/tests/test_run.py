@@ -7,10 +7,12 @@ import subprocess
 import sys
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from usher_client import verify_token
 from usher_client.testing import FakeUsher, eventually
+from usher_kit import Cluster, built_usher
 
 SHOW = ["--", "sh", "-c", "echo ${USHER_FINGERPRINT:-unset}"]
 # Root can write to read-only files, unless it drops that capability.
@@ -311,3 +313,18 @@ def test_the_command_inherits_ignored_signals_but_no_blocked_ones(cores):
 def test_the_process_ids_of_another_namespace_are_not_used(cores):
     wrapper = ["unshare", "--user", "--map-root-user", "--pid", "--fork"]
     assert "/proc does not show" in run(cores, "--wait-children", wrapper=wrapper).stderr
+
+
+def test_borrow_can_stay_in_the_command_during_the_trip(tmp_path):
+    with Cluster(built_usher(), tmp_path / "cluster") as cluster:
+        cluster.command("product", "create", "studio")
+        cluster.command("plan", "create", "studio", "team", "--borrow-days", 14)
+        sold = cluster.command("license", "create", "--plan", "studio:team", "--new-customer", "Ada")
+        cluster.command("license", "rules", "self-borrow", sold["id"], 1)
+        variables = {"USHER_LICENSE_KEY": sold["license_key"], "USHER_STATE_DIR": str(tmp_path / "state")}
+        variables |= {"USHER_ROOT": str(cluster.root_file), "USHER_FINGERPRINT": "laptop-of-ada"}
+        server = SimpleNamespace(environment={**variables, "USHER_URL": cluster.urls[0]})
+        said = {run(server, "--borrow", "7").stderr for _ in range(2)}
+        assert len(said) == 1 and "The seat is borrowed until" in said.pop()
+        assert len(cluster.command("license", "loans", sold["id"])["items"]) == 1
+        assert "was not extended" in run(server, "--borrow", "14", USHER_URL="http://127.0.0.1:9").stderr

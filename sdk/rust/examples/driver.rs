@@ -5,7 +5,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use serde_json::{Value, json};
 use usher_client::testing::ManualClock;
-use usher_client::{Activation, Balance, Error, Expected, Options, PendingLogin, Reservation, Seat};
+use usher_client::{Activation, Balance, Error, Expected, Options, PendingLogin, Reservation, Seat, Working};
 
 const LOGIN_WITHIN: Duration = Duration::from_secs(60);
 
@@ -15,6 +15,7 @@ struct Driver {
     seat: Option<Seat>,
     login: Option<PendingLogin>,
     reservation: Option<Reservation>,
+    blocks: Vec<Working>,
 }
 
 impl Driver {
@@ -42,6 +43,14 @@ impl Driver {
                 self.seat = Some(self.options.start()?);
             }
             ["refresh"] => self.seat().refresh()?,
+            ["check"] => self.seat().check()?,
+            ["work"] => self.blocks.push(self.seat().working()?),
+            ["rest"] => drop(self.blocks.pop()),
+            ["so-far", cost] => self
+                .reservation
+                .as_mut()
+                .expect("`reserve` comes first")
+                .so_far(amount(cost)?)?,
             ["spend", meter, count] => self.seat().spend(meter, amount(count)?)?,
             ["reserve", meter, count] => self.reservation = Some(self.seat().reserve(meter, amount(count)?)?),
             ["used", cost] => {
@@ -83,6 +92,10 @@ impl Driver {
                 Some(seat) => json!({"deactivated": seat.deactivate()?}),
                 None => json!({"deactivated": self.options.deactivate()?}),
             },
+            ["borrow", days] => {
+                let loan = self.seat().borrow(days.parse().expect("the argument is a number"))?;
+                json!({"session": loan.session, "unavailable_meters": loan.unavailable_meters})
+            }
             ["borrow-request"] => json!({"request": self.options.borrowing()?.request()?}),
             ["borrow-import", path] => json!({"session": self.options.borrowing()?.import_file(path)?.session}),
             ["borrow-current"] => json!({"session": self.options.borrowing()?.current()?.map(|loan| loan.session)}),
@@ -141,6 +154,7 @@ fn state(seat: &Seat) -> Value {
         "reason": seat.reason().as_ref().map(described),
         "entitlements": seat.entitlements(),
         "units": seat.units(),
+        "meters": seat.meter_names(),
         "warnings": seat.warnings(),
         "session": seat.session(),
         "hardware_id": seat.hardware_id(),
@@ -260,6 +274,7 @@ fn main() -> io::Result<()> {
         seat: None,
         login: None,
         reservation: None,
+        blocks: Vec::new(),
     };
     for line in io::stdin().lock().lines() {
         let answer = driver.run(&line?.split('\t').collect::<Vec<_>>());

@@ -44,6 +44,9 @@ pub struct Loan {
     pub until: SystemTime,
     /// Whether this is an endless permit.
     pub is_endless: bool,
+    /// After [`Seat::borrow`](crate::Seat::borrow): the meters that will fail during the loan, because this computer
+    /// holds nothing of them.
+    pub unavailable_meters: Vec<String>,
 }
 
 impl Loan {
@@ -55,6 +58,7 @@ impl Loan {
             plan: claims.plan.to_string(),
             until: moment(allowance.expires_at()),
             is_endless: false,
+            unavailable_meters: Vec::new(),
         }
     }
 
@@ -66,6 +70,7 @@ impl Loan {
             plan: claims.plan.to_string(),
             until: moment(permit.expires_at()),
             is_endless: claims.expires_at.is_none(),
+            unavailable_meters: Vec::new(),
         }
     }
 }
@@ -74,7 +79,7 @@ impl Loan {
 ///
 /// On an activation plan, the same request is answered with a permit, and the same methods import and return it.
 pub struct Borrowing {
-    identity: Identity,
+    pub(crate) identity: Identity,
     directory: std::path::PathBuf,
     is_for_all_accounts: bool,
     prefix: Prefix,
@@ -169,12 +174,26 @@ impl Borrowing {
     }
 
     fn import(&self, path: &Path) -> Result<Loan, Error> {
-        let (now, own) = (self.clock.now(), self.files());
-        let (codes, answer) = (own.codes()?, read_answer(path)?);
+        let (now, mut answer) = (self.clock.now(), read_answer(path)?);
         if !answer["permit"].is_null() {
             return self.import_permit(&answer, &now);
         }
-        let allowance = self.verify_loan(answer, &now)?;
+        // A loan has no secret session id, because it makes no calls.
+        answer["session_id"] = crate::allowance::BORROWED.into();
+        self.store(self.identity.verifier.verify(Signed::from_answer(&answer)?, now.wall)?)
+    }
+
+    /// Stores the verified token of a loan, if it is valid now and answers the open request.
+    pub(crate) fn store(&self, allowance: Allowance) -> Result<Loan, Error> {
+        let (now, own) = (self.clock.now(), self.files());
+        let codes = own.codes()?;
+        check_times(
+            allowance.issued_at(),
+            allowance.expires_at(),
+            &now,
+            "The loan",
+            "Borrow a seat again.",
+        )?;
         let loan = Loan::of(&allowance);
         let (running, ended): (Vec<_>, Vec<_>) = own
             .held(&self.clock)?
@@ -347,21 +366,6 @@ impl Borrowing {
         }
         loans.set_codes(&codes)?;
         Ok(loan)
-    }
-
-    /// Returns the file's token if it verifies, is for this machine, and is valid now.
-    fn verify_loan(&self, mut answer: Value, now: &Reading) -> Result<Allowance, Error> {
-        // A loan has no secret session id, because it makes no calls.
-        answer["session_id"] = crate::allowance::BORROWED.into();
-        let allowance = self.identity.verifier.verify(Signed::from_answer(&answer)?, now.wall)?;
-        check_times(
-            allowance.issued_at(),
-            allowance.expires_at(),
-            now,
-            "The loan",
-            "Borrow a seat again.",
-        )?;
-        Ok(allowance)
     }
 
     /// The permits that were imported from files.

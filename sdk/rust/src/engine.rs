@@ -7,6 +7,7 @@ use std::net::TcpStream;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
+use crate::clock::Reading;
 use crate::error::Error;
 use crate::exchange::{Exchange, Reply};
 use crate::files::SeatLoans;
@@ -151,6 +152,7 @@ impl Engine {
                 )
             };
             match (actions.pop_front(), wanted) {
+                (Some(Action::Failed(error)), _) if phase == Phase::Paused => self.stay_paused(error),
                 (Some(Action::Failed(error)), _) => return self.failed(error),
                 (Some(Action::Released(ending)), _) => return self.finish(Ok(Next::End(ending))),
                 (None | Some(Action::Send(_)), _) if is_abandoned && phase == Phase::Releasing => {
@@ -165,6 +167,13 @@ impl Engine {
                 (None, None) => actions.extend(self.sleep()),
             }
         }
+    }
+
+    /// Gives the error of a failed acquire to everyone who has asked meanwhile, instead of another wait.
+    fn stay_paused(&mut self, error: Error) {
+        self.refreshing = None;
+        self.shared.file().store.close();
+        self.publish(|progress| progress.refreshes.answer(progress.refreshes.wanted(), Some(error)));
     }
 
     /// Stores the permit that answered an acquire, and switches to it.
@@ -283,14 +292,15 @@ impl Engine {
     fn publish(&self, change: impl FnOnce(&mut Progress)) {
         self.shared.change(|progress| {
             if !self.is_moving {
-                progress.standing = self.protocol.standing().clone();
+                progress.standing = self.protocol.shown();
             }
             change(progress);
         });
     }
 
     fn sleep(&mut self) -> Vec<Action> {
-        let (refreshed, now) = (self.refreshing.take(), self.shared.clock.now());
+        let is_resuming = self.protocol.is_resuming();
+        let (refreshed, now) = (self.refreshing.take_if(|_| !is_resuming), self.shared.clock.now());
         self.exchange.transport.pause(self.protocol.call_in(&now));
         self.publish(|progress| {
             progress.announce_terms(&now);
@@ -305,6 +315,7 @@ impl Engine {
         if is_releasing && due > 0.0 && shared.clock.is_manual() {
             return self.protocol.stop_releasing();
         }
+        let due = due.min(self.pause_in(&now));
         let slice = shared
             .clock
             .slice(if is_shared { due.min(TAKE_OVER_SECONDS) } else { due });
@@ -315,22 +326,69 @@ impl Engine {
                 progress.release_within.is_some()
             }
         };
-        let progress = shared.wait_until(slice, |progress| {
-            is_wanted(progress) || progress.refreshes.wanted().is_some()
-        });
+        let asked = |progress: &Progress| progress.refreshes.wanted().filter(|_| !is_resuming);
+        let progress = shared.wait_until(slice, |progress| is_wanted(progress) || asked(progress).is_some());
         if is_wanted(&progress) {
             return Vec::new();
         }
-        self.refreshing = progress.refreshes.wanted();
+        let asked = asked(&progress);
         drop(progress);
-        if self.refreshing.is_some() {
-            self.protocol.hurry(&shared.clock.now());
-        }
         if is_shared {
             shared.file().save_again(&shared.clock);
         }
+        self.refreshing = asked.or(self.refreshing);
         self.protocol.follow(self.exchange.transport.current());
-        self.protocol.woke(&shared.clock.now())
+        self.woke(asked.is_some())
+    }
+
+    fn woke(&mut self, is_asked: bool) -> Vec<Action> {
+        let now = self.shared.clock.now();
+        // After a sleep beyond the idle time, nobody needs the seat that a call would take.
+        if is_asked && (self.pause_in(&now) > 0.0 || self.protocol.standing().life_left(&now) > 0.0) {
+            if self.protocol.standing().phase == Phase::Paused {
+                self.open_state_file();
+            }
+            let loan = self.loans.as_mut().and_then(|loans| loans.latest(&self.shared.clock));
+            return self.protocol.hurry(&now, loan);
+        }
+        let mut progress = self.shared.progress();
+        if progress.work.pause_in(self.protocol.idle_seconds(), &now) > 0.0 {
+            return self.protocol.woke(&now);
+        }
+        if !self.protocol.is_ready_to_pause(&now) {
+            return self.protocol.hurry(&now, None);
+        }
+        let actions = self.protocol.pause(&now);
+        progress.standing = self.protocol.shown();
+        actions
+    }
+
+    fn pause_in(&self, now: &Reading) -> f64 {
+        self.shared.progress().work.pause_in(self.protocol.idle_seconds(), now)
+    }
+
+    /// Undoes the close of `leave_session`.
+    fn open_state_file(&self) {
+        let store = &mut self.shared.file().store;
+        store.open_again();
+        store.own();
+    }
+
+    /// Unlocks the state file too, so that another program of this computer can store its token.
+    fn leave_session(&mut self, release: &Call, keeps_token: bool) {
+        if keeps_token {
+            self.perform(Action::Keep);
+        }
+        let is_gone = keeps_token || self.shared.forget(Deleted::Released);
+        self.shared.file().last = None;
+        self.shared.file().store.close();
+        if is_gone {
+            self.give_back(release);
+        }
+    }
+
+    fn give_back(&mut self, release: &Call) {
+        self.exchange.make(release, &|_| true);
     }
 
     /// Performs an action, and returns the actions that follow from it.
@@ -344,8 +402,13 @@ impl Engine {
                     .protocol
                     .loan_checked(loan, &self.shared.clock.now(), latest, is_held);
             }
-            Action::GiveBack(call) => drop(self.exchange.make(&call, &|_| true)),
+            Action::GiveBack(call) => self.give_back(&call),
+            Action::LeaveSession { release, keeps_token } => self.leave_session(&release, keeps_token),
             Action::Save(token) => {
+                let is_running = |progress: &Progress| progress.started.is_some() && progress.release_within.is_none();
+                if is_running(&self.shared.progress()) && self.shared.file().store.is_closed() {
+                    self.open_state_file();
+                }
                 self.loans.iter_mut().for_each(SeatLoans::leave);
                 let StateFile { store, instance, last } = &mut *self.shared.file();
                 store.save(last.insert(token), instance);
@@ -381,7 +444,8 @@ impl Engine {
                 {
                     self.keep_key(&license);
                 }
-                self.publish(|progress| progress.started = Some(Ok(())));
+                let now = self.shared.clock.now();
+                self.publish(|progress| (progress.started, progress.work.ended_at) = (Some(Ok(())), now.boot));
             }
             Action::Forget | Action::Failed(_) | Action::Released(_) => {}
         }

@@ -11,7 +11,7 @@ use serde_json::{Map, Value, json};
 use ureq_proto::http::Method;
 use zeroize::Zeroizing;
 
-use crate::allowance::{Allowance, Signed, Verifier};
+use crate::allowance::{Allowance, BORROWED, Signed, Verifier};
 use crate::clock::Clock;
 use crate::error::{Error, ErrorKind};
 use crate::net::{Response, Sending, Transport};
@@ -33,6 +33,8 @@ pub(crate) struct Exchange {
     /// The servers whose last call failed with an error that is not retryable.
     pub(crate) stuck: BTreeSet<usize>,
     pub(crate) ids: RequestIds,
+    /// The machine's request and the days, if the acquires ask for a loan. A grant then has the loan's token.
+    pub(crate) loan: Option<(String, u32)>,
 }
 
 /// The request ids of one acquire, for each user token that it tries.
@@ -133,7 +135,13 @@ impl Exchange {
             } => {
                 let request_id = self.ids.of(request_id, user_token);
                 let body = self.acquire(&request_id, replaces.as_deref(), user_token);
-                (Method::POST, "/api/v1/licenses/acquire", body)
+                match &self.loan {
+                    Some((request, days)) => {
+                        let body = json!({"seat": body, "request": request, "days": days});
+                        (Method::POST, "/api/v1/licenses/borrow", body)
+                    }
+                    None => (Method::POST, "/api/v1/licenses/acquire", body),
+                }
             }
             Request::Wait {
                 ticket,
@@ -165,6 +173,8 @@ impl Exchange {
             headers.extend_from_slice(&self.headers);
         }
         headers.extend(call.may_wait().then(|| ("usher-wait", "true".to_owned())));
+        let resumes = matches!(call.request, Request::Acquire { resumes: true, .. });
+        headers.extend(resumes.then(|| ("usher-resumes", "true".to_owned())));
         let response = self.transport.call(
             call.url,
             &Sending {
@@ -245,8 +255,9 @@ impl Exchange {
     }
 
     fn granted(&self, call: &Call, response: &Response) -> Result<Outcome, Missed> {
-        let verified =
-            Signed::from_answer(&response.json).and_then(|signed| self.verifier.verify(signed, self.clock.now().wall));
+        let file = self.loan.as_ref().map(|_| loan_file(&response.json));
+        let verified = Signed::from_answer(file.as_ref().unwrap_or(&response.json))
+            .and_then(|signed| self.verifier.verify(signed, self.clock.now().wall));
         let allowance = verified
             .and_then(|allowance| self.covering(allowance))
             .map_err(|error| {
@@ -269,6 +280,15 @@ impl Exchange {
             leader,
         })
     }
+}
+
+/// The token file in the answer for a loan, with the members that an acquire's answer has beside it.
+fn loan_file(answer: &Value) -> Value {
+    let mut file: Map<String, Value> =
+        serde_json::from_str(answer["file"].as_str().unwrap_or_default()).unwrap_or_default();
+    file.insert("session_id".to_owned(), BORROWED.into());
+    file.insert("meters".to_owned(), answer["meters"].clone());
+    file.into()
 }
 
 /// Returns the error if the server refused an acquire for an invalid or missing user token.

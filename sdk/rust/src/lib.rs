@@ -27,6 +27,7 @@ mod machines;
 mod meter;
 mod net;
 mod options;
+mod own_loan;
 mod permit;
 mod product_file;
 mod progress;
@@ -44,6 +45,7 @@ mod usage;
 mod user_token;
 mod variables;
 mod warnings;
+mod working;
 
 pub use activation::Activation;
 pub use backend::{Expected, VerifiedToken, verify_token};
@@ -58,6 +60,7 @@ pub use seat::{Entitlement, Seat};
 #[doc(hidden)]
 pub use system::spawn;
 pub use terms::LicenseInfo;
+pub use working::Working;
 
 /// The version of this client.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");

@@ -32,6 +32,7 @@ pub(crate) struct Progress {
     /// The license's terms at the last event.
     included: Option<Included>,
     pub(crate) refreshes: Refreshes,
+    pub(crate) work: Work,
     /// A new position in the queue that the application has not read yet.
     pub(crate) moved_to: Option<u32>,
     /// The result of the acquire.
@@ -53,6 +54,25 @@ pub(crate) struct Progress {
     pub(crate) awaits_check: bool,
     /// How the thread has ended.
     pub(crate) ended: Option<Ending>,
+}
+
+/// The blocks in which the application works. The seat pauses under the same lock, so a block either prevents the pause
+/// or finds the seat paused.
+#[derive(Default)]
+pub(crate) struct Work {
+    pub(crate) open: usize,
+    /// When the last block ended, on the boot clock.
+    pub(crate) ended_at: f64,
+    /// Whether the application marks its work. Otherwise it is never paused.
+    pub(crate) is_marked: bool,
+}
+
+impl Work {
+    /// The seconds until this idle time ends; infinite if the seat must not pause.
+    pub(crate) fn pause_in(&self, idle_seconds: Option<f64>, now: &Reading) -> f64 {
+        let idle = idle_seconds.filter(|_| self.is_marked && self.open == 0);
+        idle.map_or(f64::INFINITY, |idle| self.ended_at + idle - now.boot)
+    }
 }
 
 /// The calls of `refresh`, which are numbered from 1.
@@ -94,6 +114,11 @@ impl Progress {
     /// Whether the state can no longer change.
     pub(crate) const fn has_ended(&self) -> bool {
         self.ended.is_some() || self.is_abandoned
+    }
+
+    /// Whether no round of calls has found the seat lost. After a sleep, only the clocks say that it is.
+    pub(crate) fn is_untried(&self) -> bool {
+        self.standing.phase == Phase::Holding && self.announced != Some(State::Lost) && self.release_within.is_none()
     }
 
     /// Whether the thread may check its permit.
@@ -171,6 +196,15 @@ impl Shared {
     pub(crate) fn change(&self, change: impl FnOnce(&mut Progress)) {
         change(&mut self.progress());
         self.changed.notify_all();
+    }
+
+    /// Asks the servers now, and waits up to `timeout` for the error of that round. A paused seat acquires.
+    pub(crate) fn ask(&self, timeout: Duration) -> Option<Error> {
+        let mut number = 0;
+        self.change(|progress| number = progress.refreshes.ask());
+        let is_answered = |progress: &Progress| progress.refreshes.answered >= number;
+        let progress = self.wait_until(timeout, |progress| is_answered(progress) || progress.has_ended());
+        progress.refreshes.error.clone().filter(|_| is_answered(&progress))
     }
 
     pub(crate) fn prepare_meters(&self) {

@@ -20,6 +20,8 @@ use crate::system;
 use crate::warnings::Warnings;
 
 pub(crate) const RELEASE_WITHIN: Duration = Duration::from_secs(5);
+/// How long `check` waits for a server after a sleep.
+const WAKE_WITHIN: Duration = Duration::from_secs(5);
 /// How long a close waits for the check of a permit that is overdue by a whole interval.
 const LAST_CHECK_WITHIN: Duration = Duration::from_secs(2);
 
@@ -31,10 +33,10 @@ pub struct Seat {
     shared: Arc<Shared>,
     pub(crate) meters: Arc<Meters>,
     hardware_id: String,
-    options: Options,
-    prefix: Prefix,
+    pub(crate) options: Options,
+    pub(crate) prefix: Prefix,
     warnings: Warnings,
-    process: u32,
+    pub(crate) process: u32,
     thread: Option<JoinHandle<()>>,
 }
 
@@ -96,16 +98,10 @@ impl Seat {
     /// Asks the server for the license's current terms, for example after a purchase, and waits for the answer. After
     /// an error the seat is still held, unless the server has ended it.
     pub fn refresh(&self) -> Result<(), Error> {
-        let failure = self.shared().and_then(|shared| {
-            let mut number = 0;
-            shared.change(|progress| number = progress.refreshes.ask());
-            let is_answered = |progress: &Progress| progress.refreshes.answered >= number;
-            let progress = shared.wait_until(Duration::MAX, |progress| is_answered(progress) || progress.has_ended());
-            progress.refreshes.error.clone().filter(|_| is_answered(&progress))
-        });
+        let failure = self.shared().and_then(|shared| shared.ask(Duration::MAX));
         match failure.or_else(|| self.reason().filter(|_| !self.state().is_entitled())) {
             Some(error) => Err(self.prefix.in_error(error)),
-            None => self.check().inspect(|()| self.meters.refill()),
+            None => self.entitled().inspect(|()| self.meters.refill()),
         }
     }
 
@@ -154,7 +150,17 @@ impl Seat {
     }
 
     /// Returns an error unless the licensed work may continue.
+    ///
+    /// It does not block, except after a sleep that has outlasted the token: it then gives the server five seconds.
     pub fn check(&self) -> Result<(), Error> {
+        self.entitled().or_else(|_| {
+            let untried = self.shared().filter(|shared| shared.progress().is_untried());
+            untried.and_then(|shared| shared.ask(WAKE_WITHIN));
+            self.entitled()
+        })
+    }
+
+    pub(crate) fn entitled(&self) -> Result<(), Error> {
         let standing = self.standing();
         match (
             self.state_of(&standing),
@@ -226,15 +232,15 @@ impl Seat {
             close_permit(shared, timeout.min(LAST_CHECK_WITHIN));
             return true;
         }
-        let (phase, needs_no_deletion) = {
+        let (has_session, needs_no_deletion) = {
             let progress = shared.progress();
             (
-                progress.standing.phase,
+                !matches!(progress.standing.phase, Phase::Starting | Phase::Paused),
                 progress.release_within.is_some() || progress.standing.outlasts_release(),
             )
         };
-        // Do not delete the stored token while starting, because it belongs to an earlier run.
-        let is_token_kept = phase != Phase::Starting && !needs_no_deletion && !shared.forget(Deleted::Released);
+        // Do not delete the stored token without a session, because it belongs to another run.
+        let is_token_kept = has_session && !needs_no_deletion && !shared.forget(Deleted::Released);
         shared.change(|progress| {
             progress.release_within.get_or_insert(timeout.as_secs_f64());
             progress.is_release_sent = progress.is_release_sent.or(is_token_kept.then_some(false));
@@ -245,7 +251,7 @@ impl Seat {
             return ending == Ending::Confirmed;
         }
         // An acquire in progress may still be granted, so its release must not be cancelled.
-        let is_unsent = phase != Phase::Starting && !*progress.is_release_sent.get_or_insert(false);
+        let is_unsent = has_session && !*progress.is_release_sent.get_or_insert(false);
         drop(progress);
         shared.close(if is_unsent { Ending::Unsent } else { Ending::Unknown });
         shared.change(|progress| progress.is_abandoned = true);
@@ -254,7 +260,7 @@ impl Seat {
 
     /// The shared state, or `None` in a forked child. There the seat's thread does not exist, and may have held a mutex
     /// at the fork.
-    fn shared(&self) -> Option<&Shared> {
+    pub(crate) fn shared(&self) -> Option<&Arc<Shared>> {
         (self.process == std::process::id()).then_some(&self.shared)
     }
 
@@ -265,7 +271,7 @@ impl Seat {
     pub(crate) fn standing(&self) -> Standing {
         let progress = self
             .shared()
-            .map(Shared::progress)
+            .map(|shared| shared.progress())
             .filter(|progress| progress.release_within.is_none());
         progress.map(|progress| progress.standing.clone()).unwrap_or_default()
     }

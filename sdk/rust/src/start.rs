@@ -68,9 +68,7 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
         })
         .find(|stored| may_resume && !is_next && stored.held.allow_start(released, &now).is_ok())
         .cloned();
-    let fallback = identity
-        .bought()
-        .next()
+    let fallback = (identity.bought().next())
         .filter(|_| identity.source == KeySource::Trial)
         .cloned();
     if spare.is_some() || fallback.is_some() || identity.has_mistyped_key() {
@@ -109,6 +107,7 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
         clock: clock.clone(),
         stuck: BTreeSet::new(),
         ids: RequestIds::default(),
+        loan: None,
     };
     let engine = Engine {
         protocol: Protocol::new(

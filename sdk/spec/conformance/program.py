@@ -54,16 +54,25 @@ class Program:
 
     def ask(self, *words: object) -> Json:
         """Runs a command that may fail."""
-        commands, answers = self._process.stdin, self._process.stdout
-        assert commands and answers
+        self.send(*words)
+        return self.answer(str(words[0]))
+
+    def send(self, *words: object) -> None:
+        """Starts a command. `answer` waits for its end."""
+        commands = self._process.stdin
+        assert commands
         commands.write("\t".join(map(str, words)).encode() + b"\n")
         commands.flush()
+
+    def answer(self, command: str) -> Json:
+        answers = self._process.stdout
+        assert answers
         line = b""
         while not line.endswith(b"\n"):
             part = os.read(answers.fileno(), 65_536) if select.select([answers], [], [], WITHIN)[0] else b""
             if not part:
                 self.kill()
-                raise DriverBroken(f"the driver of {self._sdk.name} did not answer `{words[0]}`")
+                raise DriverBroken(f"the driver of {self._sdk.name} did not answer `{command}`")
             line += part
         return dict(json.loads(line))
 

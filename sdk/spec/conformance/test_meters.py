@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -59,6 +60,29 @@ def test_a_reservation_is_used_or_given_back(sdk: Sdk, machine: Machine, vendor:
     program.do("reserve", "pages", 5)
     program.release()
     assert booked(vendor, sold) == (135, 0)
+
+
+@pytest.mark.bindings
+def test_a_stopped_stream_costs_its_last_running_total(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    sold = vendor.sell(machine, *METERS)
+    program = machine.run(sdk).acquire()
+    program.do("reserve", "pages", 400)
+    balance = program.do("meter", "pages")
+    assert (balance["left"], balance["held"]) == (100, 400)
+    program.do("so-far", 50)
+    program.do("so-far", 120)
+    assert program.error("so-far", 70)["code"] == "CONFIGURATION"
+    program.do("unreserve")
+    program.do("reserve", "pages", 100)
+    program.do("so-far", 3)
+    program.release()
+    assert booked(vendor, sold) == (123, 0)
+
+
+def test_the_refusal_of_a_daily_meter_names_the_hour(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    vendor.sell(machine, "--meter", "images=10/day")
+    message = machine.run(sdk).acquire().error("spend", "images", 11)["user_message"]
+    assert re.search(r"The next reset is at \d{4}-\d\d-\d\d \d\d:\d\d UTC", message)
 
 
 def test_a_cost_above_its_reservation_counts_up_to_twice_the_amount(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:

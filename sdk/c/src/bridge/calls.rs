@@ -63,6 +63,18 @@ pub(super) enum Call {
     Refresh {
         handle: Handle,
     },
+    /// Opens a block of work, which `free` ends.
+    Work {
+        handle: Handle,
+    },
+    /// Like `work`, but answers null instead of waiting or failing.
+    WorkAtOnce {
+        handle: Handle,
+    },
+    Borrow {
+        handle: Handle,
+        days: Value,
+    },
     /// If the result is true, the seat is freed.
     DeactivateSeat {
         handle: Handle,
@@ -93,6 +105,10 @@ pub(super) enum Call {
     },
     Spend(Spending),
     Reserve(Spending),
+    SoFar {
+        handle: Handle,
+        total: Value,
+    },
     /// Counts a reservation's cost, and frees the handle.
     Used {
         handle: Handle,
@@ -183,6 +199,16 @@ impl Call {
             },
             Self::Check { handle } => seat(handle).ok_or_else(Error::released)?.check()?.into(),
             Self::Refresh { handle } => seat(handle).ok_or_else(Error::released)?.refresh()?.into(),
+            Self::Work { handle } => {
+                json!({"handle": objects.add(seat(handle).ok_or_else(Error::no_seat)?.working()?)})
+            }
+            Self::WorkAtOnce { handle } => {
+                let working = seat(handle).and_then(|seat| seat.working_at_once());
+                working.map(|working| json!({"handle": objects.add(working)})).into()
+            }
+            Self::Borrow { handle, days } => {
+                borrow::described(&seat(handle).ok_or_else(Error::no_seat)?.borrow(whole_or_zero(&days))?)
+            }
             Self::DeactivateSeat { handle } => objects.deactivate(handle)?.into(),
             Self::Log => journal::text().into(),
             Self::Allows { handle, name } => seat(handle).is_some_and(|seat| seat.allows(&name)).into(),
@@ -192,6 +218,7 @@ impl Call {
             Self::NextEvent { handle, within } => next_event(objects, handle, within.into()),
             Self::Spend(amount) => amount.spend(objects)?.into(),
             Self::Reserve(amount) => amount.reserve(objects)?,
+            Self::SoFar { handle, total } => meter::so_far(objects, handle, &total)?.into(),
             Self::Used { handle, cost } => meter::used(objects, handle, &cost)?.into(),
             Self::Meter { handle, name } => meter::balance(objects, handle, &name)?,
             Self::Doctor { options } => {
@@ -244,8 +271,7 @@ impl Settings {
     fn read(&self, objects: &Objects) -> Result<Options, Error> {
         let mut options = self.named_options(objects)?;
         for (name, count) in &self.counts {
-            let whole = count.as_u64().and_then(|count| count.try_into().ok());
-            options = options.using(name, whole.unwrap_or(0));
+            options = options.using(name, whole_or_zero(count));
         }
         Ok(match self.environment.clone() {
             Some(variables) => options.environment(variables),
@@ -265,6 +291,11 @@ impl Settings {
         let options = crate::testing::simulated(options);
         Ok(options)
     }
+}
+
+/// Anything but a whole number becomes 0, which the client refuses as a count and as a number of days.
+fn whole_or_zero(number: &Value) -> u32 {
+    number.as_u64().and_then(|whole| whole.try_into().ok()).unwrap_or(0)
 }
 
 /// The seat gets its handle before the acquire finishes, so that an exit during the acquire still releases it.

@@ -34,6 +34,7 @@ pub(super) enum Control {
     Activations(Option<f64>),
     EndActivation(String),
     UpdatesUntil(f64),
+    Idle(f64),
     Reachable(bool),
     /// Refuses requests with this error code. `None` ends the refusals.
     Refuse(Option<String>),
@@ -79,6 +80,7 @@ impl Control {
             Self::Activations(Some(seconds)) => server.use_activations(OfflineFor::Time(time(seconds))),
             Self::EndActivation(id) => server.end_activation(&id),
             Self::UpdatesUntil(seconds) => server.set_updates_until(UNIX_EPOCH + time(seconds)),
+            Self::Idle(seconds) => server.set_idle(time(seconds)),
             Self::Reachable(is_reachable) => server.set_reachable(is_reachable),
             Self::Refuse(Some(code)) => server.refuse(403, &code),
             Self::Refuse(None) => server.allow(),

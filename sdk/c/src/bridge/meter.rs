@@ -34,10 +34,15 @@ impl Spending {
     }
 }
 
+pub(super) fn so_far(objects: &Objects, handle: Handle, total: &Value) -> Result<(), Error> {
+    let open = objects.find::<Open>(handle).ok_or_else(ended)?;
+    locked(&open).as_mut().ok_or_else(ended)?.so_far(amount(total))
+}
+
 pub(super) fn used(objects: &Objects, handle: Handle, cost: &Value) -> Result<(), Error> {
     let open = objects.find::<Open>(handle).ok_or_else(ended)?;
     let mut reservation = locked(&open);
-    reservation.as_mut().ok_or_else(ended)?.set_cost(amount(cost))?;
+    reservation.as_mut().ok_or_else(ended)?.so_far(amount(cost))?;
     let _used = reservation.take();
     drop(reservation);
     objects.free(handle, Duration::ZERO);

@@ -73,11 +73,12 @@ if TYPE_CHECKING:
     from ._api import aseat, seat
     from ._async_seat import AsyncSeat
     from ._backend import VerifiedToken, verify_token
-    from ._borrowing import Borrowing, Loan
+    from ._borrowing import Borrowing
     from ._claims import Entitlement
     from ._doctor import Diagnosis, doctor
     from ._findings import Finding
     from ._fingerprint import Fingerprint, Grade
+    from ._loans import Loan
     from ._login import Login, LoginPage, login
     from ._machine import fingerprint
     from ._meters import AsyncReservation, Balance, Reservation
@@ -97,8 +98,10 @@ else:
             from . import _async_seat as module
         elif name in ("VerifiedToken", "verify_token"):
             from . import _backend as module
-        elif name in ("Borrowing", "Loan"):
+        elif name == "Borrowing":
             from . import _borrowing as module
+        elif name == "Loan":
+            from . import _loans as module
         elif name == "Entitlement":
             from . import _claims as module
         elif name == "Finding":

@@ -56,7 +56,7 @@ def main(arguments: Optional[List[str]] = None) -> int:
     sign_in.add_argument("--state-dir", help="default: USHER_STATE_DIR, else the platform's directory")
     sign_in.add_argument("--no-browser", action="store_true", help="print the page's address and open no browser")
     sign_in.set_defaults(run=_login)
-    borrow = commands.add_parser("borrow", help="borrow or activate without a network: request, import, status, return")
+    borrow = commands.add_parser("borrow", help="borrow a seat, or activate without a network")
     _borrow_command.describe(borrow)
     borrow.set_defaults(run=lambda given: _report(_borrow_command.run, given))
     for name, what in [

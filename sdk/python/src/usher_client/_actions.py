@@ -37,6 +37,7 @@ BY_CODE: Mapping[str, Tuple[ErrorAction, str]] = {
     "LICENSE_NOT_STARTED": ("retry", ""),
     "LICENSE_REVOKED": ("enter_key", ""),
     "LICENSE_SUSPENDED": ("contact_support", ""),
+    "LOAN_REFUSED": ("contact_support", ""),
     "LOAN_RETURNED": ("retry", ""),
     "LOGIN_REFUSED": ("sign_in", "The sign-in was not allowed. Sign in again."),
     "LOGIN_TIMED_OUT": ("sign_in", "The sign-in took too long. Sign in again."),

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Awaitable, Callable, List, Optional, Set,
 from ._activated import ActivatedMachine
 from ._announcer import Announcer, Callback, Callbacks, Event, PositionCallback, log_failure
 from ._attempts import Attempts
+from ._block import AsyncWorking
 from ._clock import Clock
 from ._errors import UsherError
 from ._log import log
@@ -18,6 +19,7 @@ from ._seat import RELEASE_SECONDS, _Seat
 from ._settings import Settings
 
 if TYPE_CHECKING:
+    from ._loans import Loan
     from ._meters import AsyncReservation, Balance
 
 
@@ -76,6 +78,17 @@ class AsyncSeat(_Seat):
         """
         await asyncio.to_thread(self._refresh)
 
+    def working(self) -> AsyncWorking:
+        """Mark work in an `async with` block. Between blocks, the seat is released after the plan's idle time.
+
+        The next block takes a seat again, or raises an error before the work begins.
+        """
+        return AsyncWorking(self)
+
+    async def borrow(self, days: int) -> Loan:
+        """Borrow the seat, so that the application runs without a network. After an error, the seat is as it was."""
+        return await asyncio.to_thread(self._borrow, days)
+
     async def spend(self, meter: str, amount: int) -> None:
         """Count an amount of a meter, or raise an error such as `MeterLimitReached` and count nothing."""
         async with self.reserve(meter, amount):
@@ -85,7 +98,7 @@ class AsyncSeat(_Seat):
         """Set an amount aside inside an `async with` block, for work whose cost is known only afterwards."""
         from ._meters import AsyncReservation
 
-        return AsyncReservation(lambda: self._meter(meter), amount)
+        return AsyncReservation(lambda: self._meter(meter), amount, AsyncWorking(self, marks=False))
 
     async def meter(self, name: str) -> Balance:
         """Ask the server for a meter's balance. Without a server, return the last one."""

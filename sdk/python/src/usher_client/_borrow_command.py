@@ -8,12 +8,15 @@ import sys
 from dataclasses import asdict
 from typing import Any, Dict, Optional, Tuple
 
-from ._borrowing import Borrowing, Loan
+from ._api import seat
+from ._borrowing import Borrowing
 from ._errors import ConfigurationError, UsherError
 from ._flags import add_product_file
+from ._loans import Loan
 
 # A step's result, as JSON and as text.
 Answer = Tuple[Dict[str, Any], str]
+_OPTIONS = ("product_file", "all_accounts", "root", "product", "hardware_id", "state_dir")
 
 
 def describe(parser: argparse.ArgumentParser) -> None:
@@ -28,27 +31,36 @@ def describe(parser: argparse.ArgumentParser) -> None:
     shared.add_argument("--state-dir", help="default: USHER_STATE_DIR, else the platform's directory")
     shared.add_argument("--json", action="store_true", help="print JSON")
     steps = parser.add_subparsers(dest="step", required=True, metavar="STEP")
+    take = steps.add_parser("take", parents=[shared], help="borrow a seat from the server, if the license allows that")
+    take.add_argument("--days", type=int, required=True, help="the length of the loan")
+    take.add_argument("--use", type=_count, action="append", metavar="NAME=COUNT", help="units, such as cores=8")
     steps.add_parser("request", parents=[shared], help="print this machine's request")
     steps.add_parser("import", parents=[shared], help="import the token file").add_argument("file")
     steps.add_parser("status", parents=[shared], help="show the current loan")
     give_back = steps.add_parser("return", parents=[shared], help="give the seat up, and print the return code")
     give_back.add_argument("--send", action="store_true", help="also send the code to the server")
-    give_back.add_argument("--url", help="server addresses, separated by commas; default: USHER_URL")
-    give_back.add_argument("--ca-file", help="default: USHER_CACERT, else the system's certificates")
+    for online in (take, give_back):
+        online.add_argument("--url", help="server addresses, separated by commas; default: USHER_URL")
+        online.add_argument("--ca-file", help="default: USHER_CACERT, else the system's certificates")
+
+
+def _count(text: str) -> Tuple[str, int]:
+    name, _, count = text.partition("=")
+    if not count.isdecimal():
+        raise argparse.ArgumentTypeError("expected a name and a count, such as cores=8")
+    return name, int(count)
 
 
 def run(given: argparse.Namespace) -> str:
     """Run a step and return its result. Advice goes to standard error, so that the result can be saved in a file."""
-    borrowing = Borrowing(
-        given.license_key,
-        product_file=given.product_file,
-        all_accounts=given.all_accounts,
-        root=given.root,
-        product=given.product,
-        hardware_id=given.hardware_id,
-        state_dir=given.state_dir,
-    )
-    if given.step == "request":
+    options = {name: getattr(given, name) for name in _OPTIONS}
+    borrowing = Borrowing(given.license_key, **options)
+    if given.step == "take":
+        with seat(
+            given.license_key, url=given.url, ca_file=given.ca_file, use=dict(given.use or ()), **options
+        ) as held:
+            facts, text = _status(held.borrow(given.days))
+    elif given.step == "request":
         facts, text = _request(borrowing)
     elif given.step == "return":
         facts, text = _return(borrowing, given)
@@ -75,6 +87,8 @@ def _status(loan: Optional[Loan]) -> Answer:
         return {"loan": None}, "This machine has no borrowed seat."
     until = f"until {loan.until:%Y-%m-%d %H:%M} UTC" if loan.until else "without an end"
     text = f"This machine has a seat of {loan.product} {until} ({loan.session})."
+    if loan.unavailable_meters:
+        text += f" These meters do not work during the loan: {', '.join(loan.unavailable_meters)}."
     return {"loan": {**asdict(loan), "until": loan.until and loan.until.isoformat()}}, text
 
 

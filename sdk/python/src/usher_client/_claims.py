@@ -122,10 +122,12 @@ class SessionClaims(Dated):
     sum: bool = False
     ost: bool = False
     unl: Tuple[str, ...] = ()
+    idl: Optional[int] = None
+    iof: bool = False
 
     @classmethod
     def read(cls, claims: Members, *, is_token_2: bool = False) -> SessionClaims:
-        """Read verified claims. Only the format "session token 2" has dates, units and an offline start."""
+        """Read verified claims. Only the format "session token 2" has dates, units, offline starts and pauses."""
         end, upd = (claims.optional(name, _SECONDS, whole()) if is_token_2 else None for name in ("end", "upd"))
         use = claims.optional("use", "an object of positive whole numbers of 32 bits", _counts) if is_token_2 else None
         return cls(
@@ -135,6 +137,8 @@ class SessionClaims(Dated):
             unl=_unlimited_meters(claims) if is_token_2 else (),
             sum=is_token_2 and bool(claims.optional("sum", "true", _true)),
             ost=is_token_2 and bool(claims.optional("ost", "true", _true)),
+            idl=claims.optional("idl", "a whole number of at most 32 bits", whole(32)) if is_token_2 else None,
+            iof=is_token_2 and bool(claims.optional("iof", "true", _true)),
             iss=claims.require("iss", "a cluster's id, clu_…", _id("clu_")),
             aud=claims.require("aud", _CODE, _code),
             lic=claims.require("lic", "a license's id, lic_…", _id("lic_")),

@@ -29,6 +29,11 @@ class Reading:
     boot: float
     boot_id: str
 
+    def __init__(self, wall: float, boot: float, boot_id: str) -> None:
+        """Skip the checks of a frozen class, because each block of work reads the clocks twice."""
+        members = self.__dict__
+        members["wall"], members["boot"], members["boot_id"] = wall, boot, boot_id
+
 
 class Clock(Protocol):
     """The interface of a clock, so that a test can replace it and control the time."""

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import logging
+import math
 import os
 import threading
 import time
@@ -23,13 +24,14 @@ from ._allowance import BORROWED, Verifier
 from ._announcer import Announcer
 from ._backoff import KEEP_CONNECTION_SECONDS
 from ._checks import Checks, unusable
-from ._clock import Clock
+from ._clock import Clock, Reading
 from ._dates import minute
 from ._errors import ActivationEnded, ConfigurationError, Refused, SeatLost, UsherError, mistyped_key
 from ._exchange import Exchange
 from ._futures import result_of
 from ._gate import Gate
 from ._holder import naming_copy
+from ._http import Transport
 from ._keys import Keys
 from ._loan_files import LoanFiles
 from ._log import log
@@ -48,6 +50,7 @@ from ._messages import (
     Keep,
     Kept,
     Kind,
+    LeaveSession,
     Missed,
     Moved,
     Permitted,
@@ -62,6 +65,7 @@ from ._protocol import Protocol
 from ._state import Phase, Standing, State, StateChange
 from ._store import Record, Store
 from ._use import Use
+from ._work import Work
 
 if TYPE_CHECKING:
     from ._meters import Meters
@@ -71,6 +75,7 @@ TAKE_OVER_SECONDS = 2.0
 _LEVELS = {
     State.IDLE: logging.INFO,
     State.ACTIVE: logging.INFO,
+    State.PAUSED: logging.INFO,
     State.DEGRADED: logging.WARNING,
     State.GRACE: logging.WARNING,
     State.LOST: logging.ERROR,
@@ -135,6 +140,9 @@ class Engine:
         self._abandoned = False
         self._token_stays = False
         self._gate = Gate()
+        self.work = Work()
+        # Why the last attempt to end a pause has failed.
+        self._refusal: Optional[UsherError] = None
         self._warned_of_clock = False
         self._last_saved: Optional[Save] = None
         self.thread = threading.Thread(target=self._run, name="usher-heartbeat", daemon=True)
@@ -142,7 +150,17 @@ class Engine:
     @property
     def standing(self) -> Standing:
         """The immutable snapshot from which the seat's state is calculated."""
-        return self._instead or self._checks.standing or self.protocol.standing
+        return self._instead or self._checks.standing or self.protocol.shown
+
+    @property
+    def is_paused(self) -> bool:
+        """Whether the seat was released, and no acquire has succeeded since."""
+        return self.standing.phase is Phase.PAUSED
+
+    @property
+    def is_untried(self) -> bool:
+        """Whether no round of calls has found the seat lost. After a sleep, only the clocks say that it is."""
+        return self.standing.phase is Phase.HOLDING and self._announced is not State.LOST
 
     @property
     def meters(self) -> Meters:
@@ -152,6 +170,15 @@ class Engine:
             with self._wake:
                 self._meters = self._meters or meters
         return self._meters
+
+    def own_exchange(self, transport: Transport) -> Exchange:
+        """Return an exchange with the seat's credentials, for calls on another thread."""
+        return self._exchange.with_transport(transport)
+
+    def use_loans(self, files: LoanFiles) -> None:
+        """Look for loans in these files from now on. The first loan of an imported key moves them."""
+        if self._loans is None or self._loans.prefix != files.prefix:
+            self._loans = files
 
     def start(self) -> None:
         """Start to acquire; the future `started` gets the result."""
@@ -169,7 +196,7 @@ class Engine:
         seat = self.standing
         if self._checks.standing is not None:
             self._close_seconds = self._checks.close()
-        elif not self.is_ending and seat.phase is not Phase.STARTING and not seat.outlasts_release:
+        elif not self.is_ending and seat.phase not in (Phase.STARTING, Phase.PAUSED) and not seat.outlasts_release:
             self._forget(Deleted.RELEASED)
         if isinstance(seat.error, ActivationEnded):
             self.give_up_holds()
@@ -185,17 +212,21 @@ class Engine:
         self._ended.add_done_callback(lambda _: self.close())
         return self._ended
 
-    def refresh(self) -> Optional[UsherError]:
-        """Ask the servers now, wait for the end of that round, and return its error."""
-        if threading.current_thread() is self.thread:
-            return None
+    def ask(self) -> Future[Optional[UsherError]]:
+        """Ask the servers now. The future gets the error of that round. A paused seat acquires."""
         done: Future[Optional[UsherError]] = Future()
+        done.set_running_or_notify_cancel()
         with self._wake:
-            if self._ended.done():
-                return None
-            self._refreshes.append(done)
-            self._wake.notify_all()
-        return result_of(done)
+            if self._ended.done() or threading.current_thread() is self.thread:
+                done.set_result(None)
+            else:
+                self._refreshes.append(done)
+                self._wake.notify_all()
+        return done
+
+    def refresh(self) -> Optional[UsherError]:
+        """Wait for the result of `ask`."""
+        return result_of(self.ask())
 
     def refresh_soon(self) -> None:
         """Ask for a refresh, without waiting for it."""
@@ -207,8 +238,10 @@ class Engine:
     def prepare_meters(self, *, again: bool = False) -> None:
         """Begin with the meters that the server has named. With `again`, refill their offline amounts."""
         self._other_holds.prepare(self.standing)
-        granted = self.standing.permit or self.standing.allowance
-        if granted is not None and granted.display.meters:
+        seat = self.standing
+        granted = seat.permit or seat.allowance
+        is_loan = seat.allowance is not None and seat.allowance.session_id == BORROWED
+        if granted is not None and granted.display.meters and not is_loan:
             self.meters.prepare(granted.display.meters, again=again)
 
     def give_up_holds(self) -> None:
@@ -269,6 +302,7 @@ class Engine:
 
     def after_fork(self) -> None:
         """In a child process: forget the thread and the seat, and change nothing that the parent uses."""
+        self.work.after_fork()
         self._store.after_fork()
         if self._loans is not None:
             self._loans.after_fork()
@@ -368,7 +402,7 @@ class Engine:
         """Notify the application if the state has changed, or if the license's terms have changed."""
         self.prepare_meters()
         if state is not self._announced or (state.entitled and self.standing.terms != self._announced_terms):
-            reason = None if state in (State.ACTIVE, State.IDLE) else self.standing.reason
+            reason = None if state in (State.ACTIVE, State.IDLE, State.PAUSED) else self.standing.reason
             self._do(Announce(StateChange(self._announced, state, reason)))
 
     def _hold_session(self) -> None:
@@ -378,11 +412,7 @@ class Engine:
             self._instead = None
         while True:
             self._perform(actions)
-            seat = self.standing
-            if self._checks.standing is None:
-                if seat.phase is Phase.HOLDING:
-                    self._announce(self._announced)
-                self._answer(refreshes, seat.reason if seat.failing or seat.is_refused else None)
+            refreshes = self._answer_round(refreshes)
             if self._is_over():
                 return
             if self.protocol.call_in(self._clock.now()) > KEEP_CONNECTION_SECONDS and not self._must_release():
@@ -391,19 +421,66 @@ class Engine:
                 actions, refreshes = self._begin_release(), 0
                 continue
             with self._wake:
-                wait = self.protocol.wake_in(self._clock.now())
-                longest = TAKE_OVER_SECONDS if self._store.is_shared else 3600.0
-                if not self._refreshes and not self._must_release():
-                    self._clock.wait(self._wake, longest if wait is None else min(wait, longest))
+                is_resuming = self.is_paused and self.protocol.standing.phase is Phase.STARTING
+                if (is_resuming or not self._refreshes) and not self._must_release():
+                    self._clock.wait(self._wake, self._sleep_seconds())
                 refreshes = len(self._refreshes)
             if self._store.is_shared:
                 self._save_again()
-            now = self._clock.now()
             self._watch_clock()
-            if refreshes:
-                self.protocol.hurry(now)
             self.protocol.follow(self._exchange.choice.current)
-            actions = [] if self._must_release() else self.protocol.woke(now)
+            actions = [] if self._must_release() else self._woke(is_asked=refreshes > 0 and not is_resuming)
+
+    def _answer_round(self, refreshes: int) -> int:
+        """Answer the callers of `ask` whose round has ended. Return how many still wait for this round."""
+        seat = self.standing
+        if self._checks.standing is not None or (self.is_paused and self.protocol.standing.phase is Phase.STARTING):
+            return refreshes
+        if seat.phase is Phase.HOLDING:
+            self._announce(self._announced)
+        failure, self._refusal = self._refusal, None
+        with self._wake:
+            # A caller who has asked during a failed acquire gets its error too, instead of another wait.
+            error = failure or (seat.reason if seat.failing or seat.is_refused else None)
+            self._answer(len(self._refreshes) if failure else refreshes, error)
+        return 0
+
+    def _pause_in(self, now: Reading) -> float:
+        idle = self.protocol.idle_seconds
+        return math.inf if idle is None else self.work.idle_since + idle - now.boot
+
+    def _sleep_seconds(self) -> float:
+        now = self._clock.now()
+        wait, longest = self.protocol.wake_in(now), TAKE_OVER_SECONDS if self._store.is_shared else 3600.0
+        return max(min(longest if wait is None else wait, longest, self._pause_in(now)), 0.0)
+
+    def _woke(self, *, is_asked: bool) -> List[Action]:
+        now, protocol = self._clock.now(), self.protocol
+        # After a sleep beyond the idle time, nobody needs the seat that a call would take.
+        if is_asked and (self._pause_in(now) > 0 or self.standing.life_left(now) > 0):
+            if self.is_paused:
+                self._store.reopen()
+                self._store.own()
+            return protocol.hurry(now, self._latest_loan())
+        if self._pause_in(now) > 0:
+            return protocol.woke(now)
+        if not protocol.is_ready_to_pause(now):
+            return protocol.hurry(now)
+        with self.work.lock:
+            return protocol.pause(now) if self._pause_in(now) <= 0 else []
+
+    def _latest_loan(self) -> Optional[HeldLoan]:
+        return self._loans.latest(self._verifier, self._clock, self._use) if self._loans else None
+
+    def _leave_session(self, action: LeaveSession) -> None:
+        """Unlock the state file too, so that another program of this computer can store its token."""
+        if action.keeps_token:
+            self._do(Keep())
+        is_gone = action.keeps_token or self._forget(Deleted.RELEASED)
+        self._last_saved = None
+        self._store.close()
+        if is_gone:
+            self._do(GiveBack(action.release))
 
     def _begin_release(self) -> List[Action]:
         """The reports come first: they need the session, and may find that the current server is silent."""
@@ -463,8 +540,7 @@ class Engine:
 
     def _check(self, loan: HeldLoan) -> List[Action]:
         is_held = self._loans is not None and self._loans.keep(loan)
-        latest = self._loans.latest(self._verifier, self._clock, self._use) if self._loans else None
-        return self.protocol.loan_checked(loan, self._clock.now(), latest, is_held=is_held)
+        return self.protocol.loan_checked(loan, self._clock.now(), self._latest_loan(), is_held=is_held)
 
     def _do(self, action: Action) -> None:
         if isinstance(action, GiveBack):
@@ -472,6 +548,8 @@ class Engine:
             log.debug("Releasing once at server %d: %s", action.call.url, type(outcome).__name__)
         elif isinstance(action, Save):
             self._leave_loan()
+            if self._last_saved is None and self.started.done() and not self.is_ending:
+                self._store.reopen()
             self._last_saved = action
             self._store.save(Record(action.allowance, action.high_water_mark, self._instance))
         elif isinstance(action, Forget):
@@ -479,6 +557,8 @@ class Engine:
         elif isinstance(action, Discard):
             self._last_saved = None
             self._store.discard(is_for_all=action.is_for_all)
+        elif isinstance(action, LeaveSession):
+            self._leave_session(action)
         elif isinstance(action, Keep):
             if self._store.is_shared:
                 self._save_again()
@@ -493,6 +573,7 @@ class Engine:
             self._announcer.announce(action.position)
         elif isinstance(action, Started) and self.started.done():
             self._instead = None
+            self.work.resumed(self._clock.now().boot)
         elif isinstance(action, Started):
             allowance = self.standing.allowance
             # Do not keep the key after a start from a loan. A loan works with any key of its product, so the key is
@@ -507,6 +588,10 @@ class Engine:
             self._ended.set_result(action.ending)
 
     def _fail(self, error: UsherError) -> None:
+        if self.is_paused:
+            self._refusal = error
+            self._store.close()
+            return
         if self.started.done():
             self._instead = replace(self.standing, phase=Phase.OVER, error=error)
             self._announce(State.LOST)

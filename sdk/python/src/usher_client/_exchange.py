@@ -12,7 +12,7 @@ from dataclasses import field
 from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Union
 
 from ._address import Server
-from ._allowance import Allowance, Verifier
+from ._allowance import BORROWED, Allowance, Verifier
 from ._clock import Clock
 from ._errors import (
     ConfigurationError,
@@ -85,6 +85,17 @@ class Exchange:
         self._nonce = ""
         self._has_spare = False
         self._ids = _RequestIds("")
+        # The members that make an acquire the request for a loan.
+        self._loan: Optional[Dict[str, Any]] = None
+
+    def with_transport(self, transport: Transport) -> Exchange:
+        """Return an exchange for another thread."""
+        return Exchange(transport, self._identity, self._verifier, self._clock)
+
+    def borrow(self, call: Call, request: str, days: int) -> Union[Outcome, Permitted]:
+        """Send an acquire as the request for a loan. The allowance of a grant is that of the loan's file."""
+        self._loan = {"request": request, "days": days}
+        return self.make(call, lambda: True)
 
     def make(self, call: Call, may_send: Callable[[], bool], *, has_spare: bool = False) -> Union[Outcome, Permitted]:
         """Send `call` and classify the answer. Never raises, because the heartbeats must continue.
@@ -117,14 +128,18 @@ class Exchange:
         return Denied(self._identity.user_token.explained(refusal))
 
     def _made(self, call: Call, may_send: Callable[[], bool], user_token: Optional[str]) -> Union[Outcome, Permitted]:
-        path = f"/api/v1/licenses/{call.kind.value}"
-        body = json.dumps(self._body(call, user_token)).encode("utf-8")
+        path, members = f"/api/v1/licenses/{call.kind.value}", self._body(call, user_token)
+        if self._loan is not None:
+            path, members = "/api/v1/licenses/borrow", {"seat": members, **self._loan}
+        body = json.dumps(members).encode("utf-8")
         headers = {"Usher-Protocol": "2"}
         if call.kind is Kind.ACQUIRE:
             self._nonce = new_nonce()
             headers.update({**self._identity.headers, "Usher-Nonce": self._nonce})
         if call.may_wait:
             headers["Usher-Wait"] = "true"
+        if call.resumes:
+            headers["Usher-Resumes"] = "true"
         try:
             response = self._transport.call(
                 call.url, _METHODS[call.kind], path, body, call.timeout, may_send, headers, has_spare=self._has_spare
@@ -178,6 +193,9 @@ class Exchange:
             answer = read_answer(self._transport.server(call.url), response)
         except UsherError as error:
             return outcome_of_problem(error)
+        if self._loan is not None:
+            file = _json_object(str(answer.get("file")).encode()) or {}
+            answer = {**file, "session_id": BORROWED, "meters": answer.get("meters")}
         return self._judge_success(call, answer, self._transport.index_of(response.leader))
 
     def _judge_success(self, call: Call, answer: Mapping[str, Any], leader: Optional[int]) -> Union[Outcome, Permitted]:

@@ -76,7 +76,7 @@ def of_hardware(product: str, hardware: Hardware) -> Fingerprint:
     parts = hardware.parts()
     if hardware.machine_id or hardware.platform_id:
         return hashed(product, parts, Grade.STRONG)
-    if hardware.mac or hardware.disk:
+    if hardware.mac or hardware.disk or hardware.wsl_host:
         return hashed(product, parts, Grade.WEAK)
     return hashed(product, {**parts, "hostname": socket.gethostname()}, Grade.EPHEMERAL)
 

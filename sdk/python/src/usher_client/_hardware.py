@@ -74,6 +74,10 @@ class Hardware:
     """The worldwide names of the disks whose serial number is a placeholder; on Windows, the serial numbers."""
     is_image: bool = False
     """Whether this is a container without its host's machine-id. The disks that it sees belong to the host."""
+    volatile: Tuple[str, ...] = ()
+    """Those of the ids above that come and go: of parts in a dock or an enclosure, and all under WSL."""
+    wsl_host: Optional[str] = None
+    """Under WSL, the name of the Windows computer. Copies of one image differ only in it."""
 
     @classmethod
     def read(cls, root: Path) -> Hardware:
@@ -88,7 +92,13 @@ class Hardware:
             )
             return windows.with_disks(_platform_ids.windows_disk_descriptors())
         cards, disks, machine_id = list(_wired_cards(root)), dict(_disks(root)), _machine_id(root)
+        is_wsl = "microsoft" in (_text(root / "proc/sys/kernel/osrelease") or "").lower()
+        wsl_host = _text(root / "proc/sys/kernel/hostname") if is_wsl and not is_container(root) else None
+        loose = [card for card in cards if wsl_host or _is_removable(card / "device")]
+        loose_disks = (serial for disk, serial in disks.items() if wsl_host or _is_removable(disk))
         return cls(
+            volatile=(*_macs(loose), *_assigned_addresses(loose), *loose_disks),
+            wsl_host=wsl_host.lower() if wsl_host else None,
             machine_id=machine_id,
             cpu=_cpu(root),
             macs=tuple(_macs(cards)),
@@ -98,7 +108,7 @@ class Hardware:
             radios=tuple(_radios(root)),
             assigned_addresses=tuple(_assigned_addresses(cards)),
             bonded_addresses=tuple(_bonded_addresses(cards)),
-            is_wsl="microsoft" in (_text(root / "proc/sys/kernel/osrelease") or "").lower(),
+            is_wsl=is_wsl,
         )
 
     def with_disks(self, descriptors: Iterable[bytes]) -> Hardware:
@@ -106,6 +116,15 @@ class Hardware:
         if self.firmware_id not in (None, *PLACEHOLDER_BOARDS):
             return self
         return replace(self, disk_names=tuple(filter(None, map(_platform_ids.disk_serial, descriptors))))
+
+    def lasting(self) -> Hardware:
+        """Return this machine without its volatile parts."""
+
+        def kept(ids: Iterable[str]) -> Tuple[str, ...]:
+            return tuple(one for one in ids if one not in self.volatile)
+
+        addresses = kept(self.assigned_addresses)
+        return replace(self, macs=kept(self.macs), disks=kept(self.disks), assigned_addresses=addresses, volatile=())
 
     @property
     def mac(self) -> Optional[str]:
@@ -125,6 +144,7 @@ class Hardware:
             "cpu": self.cpu,
             "mac": self.mac,
             "disk": self.disk,
+            "hostname": self.wsl_host,
         }
         return {name: value for name, value in found.items() if value}
 
@@ -270,6 +290,12 @@ def _disk_names(disks: Dict[Path, str]) -> Iterator[str]:
 def _is_usb(device: Path) -> bool:
     """Return whether the device is on USB. Callers test this last: resolving links is the slowest step of a start."""
     return "/usb" in str(device.resolve())
+
+
+def _is_removable(device: Path) -> bool:
+    """Return whether the device is behind an external port, such as Thunderbolt. Linux marks the PCI device."""
+    path = device.resolve()
+    return any(_text(one / "removable") == "removable" for one in (path, *path.parents))
 
 
 def _entries(directory: Path) -> Iterable[Path]:

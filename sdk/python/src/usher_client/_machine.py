@@ -73,7 +73,7 @@ class Machine:
     fingerprint: Fingerprint
     parts: Parts
     hardware_hash: Optional[str] = None
-    """Measured at every start. May be None if the application chose the fingerprint, or in a container."""
+    """Measured at every start. None for a chosen fingerprint, in a container, or with volatile parts."""
     _path: Optional[Path] = None
     _hardware: Hardware = field(default_factory=Hardware)
     is_from_variables: bool = False
@@ -144,7 +144,9 @@ def _named_by_variables(found: Fingerprint, names: Dict[str, str], in_container:
     Outside a container, the hardware hash includes the real hardware, so two computers with one name still differ.
     """
     hardware_hash = (
-        in_container if is_container(root) else hardware_hash_of({**_hardware(root).hardware_hash_parts(), **names})
+        in_container
+        if is_container(root)
+        else hardware_hash_of({**_hardware(root).lasting().hardware_hash_parts(), **names})
     )
     return replace(Machine.named(found, hardware_hash), is_from_variables=True)
 
@@ -162,21 +164,35 @@ def _measured(license_: License, env: Mapping[str, str], directory: Optional[Pat
         parts, grade = pod_parts(env)
         hardware_hash = None if grade is Grade.EPHEMERAL else hardware_hash_of(parts)
         return _named_by_variables(hashed(license_.scope, parts, grade), parts, hardware_hash, root)
-    hardware = _hardware(root)
+    present = _hardware(root)
+    hardware = present.lasting()
     found = of_hardware(license_.scope, hardware)
     if found.grade is Grade.EPHEMERAL:
         return Machine.named(found)
     path = None if directory is None else directory / _file_name(hardware, prefix(license_.key))
     remembered = None if path is None else _remembered(path, hardware)
     if remembered is None:
-        known = _known(license_, directory, _derived(license_, hardware, found.grade))
+        known = _known(license_, directory, _derived(license_, replace(present, wsl_host=None), found.grade))
         remembered = found if known is None else Fingerprint(known, found.grade, found.source)
-    return Machine(
-        remembered,
-        Parts.of(hardware, remembered.value),
-        hardware_hash_of(hardware.hardware_hash_parts()),
-        path,
-        hardware,
+    elif path is not None and _may_be_of_image(_load(path), _record(remembered, present)):
+        # The file stays as it is, so that every start sends the hash by which the copies of that image differ.
+        return Machine(
+            remembered, Parts.of(present, remembered.value), hardware_hash_of(hardware.hardware_hash_parts())
+        )
+    return Machine(remembered, Parts.of(present, remembered.value), _hardware_hash(present), path, hardware)
+
+
+def _may_be_of_image(kept: Mapping[str, Any], present: Mapping[str, Any]) -> bool:
+    """Under WSL: return whether nothing in the file shows that this computer has written it."""
+    kinds = ("cards", "disks", "hosts")
+    return "hosts" in present and all(set(kept.get(kind) or ()).isdisjoint(present[kind]) for kind in kinds)
+
+
+def _hardware_hash(present: Hardware) -> Optional[str]:
+    """Return None if a volatile part is in the hash. The server then knows the machine by its fingerprint."""
+    parts = present.hardware_hash_parts()
+    return (
+        hardware_hash_of(parts) if parts == present.lasting().hardware_hash_parts() and not present.wsl_host else None
     )
 
 
@@ -238,6 +254,7 @@ def _record(found: Fingerprint, hardware: Hardware) -> Dict[str, Any]:
         "source": found.source,
         "cards": hashes((*hardware.macs, *hardware.radios)),
         "disks": hashes(hardware.disks),
+        **({"hosts": hashes([hardware.wsl_host])} if hardware.wsl_host else {}),
     }
 
 
@@ -254,10 +271,10 @@ def _is_same_machine(kept: Mapping[str, Any], present: Mapping[str, Any]) -> boo
     """Distinguish a machine with new parts from a copy of its disk in another machine.
 
     Clones of a virtual machine have the same machine-id but different network cards, so the cards decide. If one
-    side has no card, the disks decide.
+    side has no card, the disks decide, and under WSL the name of the Windows computer.
     """
-    for kind in ("cards", "disks"):
-        if kept[kind] and present[kind]:
+    for kind in ("cards", "disks", "hosts"):
+        if kept.get(kind) and present.get(kind):
             return not set(kept[kind]).isdisjoint(present[kind])
     return True
 

@@ -29,8 +29,8 @@ class Kind(Enum):
 class Call:
     """One attempt at one server.
 
-    An acquire uses `request_id`, `replaces` and `may_wait`. The other calls use `session_id`. For a poll of the
-    queue, `session_id` is the ticket, `position` is the last known position, and `seconds` is how long the server
+    An acquire uses `request_id`, `replaces`, `may_wait` and `resumes`. The other calls use `session_id`. For a poll
+    of the queue, `session_id` is the ticket, `position` is the last known one, and `seconds` is how long the server
     may hold the poll.
     """
 
@@ -43,6 +43,7 @@ class Call:
     may_wait: bool = False
     position: Optional[int] = None
     seconds: int = 0
+    resumes: bool = False
 
 
 @frozen
@@ -192,6 +193,14 @@ class Keep:
 
 
 @frozen
+class LeaveSession:
+    """End a session while the application runs on: keep or delete its stored token, and then make the release once."""
+
+    release: Call
+    keeps_token: bool
+
+
+@frozen
 class CheckLoan:
     """Save the used time of this loan, and report whether the machine still has it and which loan ends last."""
 
@@ -242,4 +251,6 @@ class Released:
     ending: Ending
 
 
-Action = Union[Send, GiveBack, Save, Forget, Discard, Keep, CheckLoan, Announce, Moved, Started, Failed, Released]
+Action = Union[
+    Send, GiveBack, Save, Forget, Discard, Keep, LeaveSession, CheckLoan, Announce, Moved, Started, Failed, Released
+]

@@ -113,7 +113,7 @@ def _first(present: Sequence[Sequence[str]]) -> Ids:
 
 
 def _present(hardware: Hardware, platform: str) -> Sequence[List[str]]:
-    """Return the ids of each part, the preferred one first."""
+    """Return the ids of each part, the preferred one first and volatile ones last."""
     if platform == "darwin":
         return [], _ordered([hardware.platform_id]), []
     if platform == "win32":
@@ -122,7 +122,8 @@ def _present(hardware: Hardware, platform: str) -> Sequence[List[str]]:
     if hardware.is_wsl:
         return _ordered([hardware.machine_id]), [], []
     cards = _ordered(hardware.radios, hardware.macs, hardware.assigned_addresses, hardware.bonded_addresses)
-    return _ordered([hardware.machine_id]), _ordered(_unshared(hardware.disks), hardware.disk_names), cards
+    disks = _ordered(_unshared(hardware.disks), hardware.disk_names)
+    return [sorted(ids, key=hardware.volatile.__contains__) for ids in (_ordered([hardware.machine_id]), disks, cards)]
 
 
 def _unshared(disks: Sequence[str]) -> List[str]:

@@ -69,6 +69,7 @@ _BY_CODE: Mapping[str, Type[UsherError]] = {
     "LICENSE_NOT_STARTED": LicenseNotStarted,
     "LICENSE_REVOKED": LicenseRevoked,
     "LICENSE_SUSPENDED": LicenseSuspended,
+    "LOAN_REFUSED": Refused,
     "METER_LIMIT_REACHED": MeterLimitReached,
     "METER_NOT_FOUND": MeterNotFound,
     "MOVES_USED_UP": MovesUsedUp,

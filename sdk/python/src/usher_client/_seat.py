@@ -6,6 +6,7 @@ import contextlib
 import copy
 import os
 import threading
+from concurrent.futures import TimeoutError as FutureTimeout
 from dataclasses import replace
 from types import TracebackType
 from typing import TYPE_CHECKING, Iterator, List, Optional, Type
@@ -15,6 +16,7 @@ from ._activated import ActivatedMachine
 from ._announcer import Announcer, Callback, Callbacks, PositionCallback
 from ._attempts import Attempts
 from ._backoff import chance
+from ._block import Working
 from ._checks import Checks
 from ._clock import Clock, SystemClock
 from ._engine import Engine, new_request_id
@@ -38,10 +40,13 @@ from ._system_files import require_administrator, system_directory
 from ._terms import Terms
 
 if TYPE_CHECKING:
+    from ._loans import Loan
     from ._meters import Balance, Meters, Reservation
     from ._meters.meter import Meter
 
 RELEASE_SECONDS = 5.0
+# How long `check` waits for a server after a sleep.
+WAKE_SECONDS = 5.0
 
 _NO_STATE_DIR = (
     "This account has no home folder, so nothing is saved: a start without a network will not work. "
@@ -102,6 +107,39 @@ class _Seat(Terms):
             f"<{type(self).__name__} {self.state.value} {self.session or '-'} {redacted(self._settings.license.key)}>"
         )
 
+    def check(self) -> None:
+        """Raise `SeatLost` unless the licensed work may continue.
+
+        It does not block, except after a sleep that has outlasted the token: it then gives the server five seconds.
+        """
+        engine = self._engine
+        if self.state.entitled:
+            return
+        if engine is not None and engine.is_untried:
+            with contextlib.suppress(FutureTimeout):
+                result_of(engine.ask(), WAKE_SECONDS)
+        self._raise_unless_entitled()
+
+    def _borrow(self, days: int) -> Loan:
+        with importing:
+            from ._own_loan import borrow, checked_days
+
+        days = checked_days(days)
+        with self._settings.scope.renaming(), Working(self, marks=False):
+            return borrow(self._running(), self._settings, self._clock, days)
+
+    def _running(self) -> Engine:
+        engine = self._engine
+        if engine is None or not (self.state.entitled or self.reason or engine.is_untried):
+            raise SeatLost("No seat is held.")._for_user(
+                "The application holds no seat of the license. Start it again."
+            )
+        return engine
+
+    def _check_work(self) -> None:
+        self._running()
+        self._raise_unless_entitled()
+
     def _refresh(self) -> None:
         engine = self._engine
         error = None if engine is None else engine.refresh()
@@ -109,7 +147,7 @@ class _Seat(Terms):
         with self._settings.scope.renaming():
             if error is not None:
                 raise copy.copy(error)
-            self.check()
+            self._raise_unless_entitled()
         if engine is not None:
             engine.prepare_meters(again=True)
 
@@ -118,11 +156,7 @@ class _Seat(Terms):
     def _meter(self, name: str) -> Meter:
         from ._meters import checked_name
 
-        name, engine = checked_name(name), self._engine
-        if engine is None or not (self.state.entitled or self.reason):
-            raise SeatLost("No seat is held.")._for_user(
-                "The application holds no seat of the license. Start it again."
-            )
+        name, engine = checked_name(name), self._running()
         self.check()
         return engine.meters.named(name)
 
@@ -420,6 +454,17 @@ class Seat(_Seat):
         """
         self._refresh()
 
+    def working(self) -> Working:
+        """Mark work in a `with` block. Between blocks, the seat is released after the plan's idle time.
+
+        The next block takes a seat again, or raises an error before the work begins.
+        """
+        return Working(self)
+
+    def borrow(self, days: int) -> Loan:
+        """Borrow the seat, so that the application runs without a network. After an error, the seat is as it was."""
+        return self._borrow(days)
+
     def spend(self, meter: str, amount: int) -> None:
         """Count an amount of a meter, or raise an error such as `MeterLimitReached` and count nothing."""
         with self.reserve(meter, amount):
@@ -429,7 +474,7 @@ class Seat(_Seat):
         """Set an amount aside inside a `with` block, for work whose cost is known only afterwards."""
         from ._meters import Reservation
 
-        return Reservation(lambda: self._meter(meter), amount)
+        return Reservation(lambda: self._meter(meter), amount, Working(self, marks=False))
 
     def meter(self, name: str) -> Balance:
         """Ask the server for a meter's balance. Without a server, return the last one."""

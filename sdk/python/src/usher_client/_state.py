@@ -28,11 +28,16 @@ class State(str, Enum):
     """The session has ended, and the offline grace is still running. `reason` says why there is no new one."""
     LOST = "lost"
     """The seat is lost."""
+    PAUSED = "paused"
+    """The application was idle, and has given its seat back. The next `working()` block takes one again."""
 
     @property
     def entitled(self) -> bool:
         """Whether the licensed work may continue."""
-        return self in (State.ACTIVE, State.DEGRADED, State.GRACE)
+        return self not in _NOT_ENTITLED
+
+
+_NOT_ENTITLED = (State.IDLE, State.LOST)
 
 
 class Phase(Enum):
@@ -41,6 +46,7 @@ class Phase(Enum):
     IDLE = "idle"
     STARTING = "starting"
     HOLDING = "holding"
+    PAUSED = "paused"
     OVER = "over"
     RELEASING = "releasing"
 
@@ -109,10 +115,8 @@ class Standing:
 
     def state(self, now: Reading) -> State:
         """Return the state at `now`. A token ends by the clock, even if no thread was running."""
-        if self.phase is Phase.OVER:
-            return State.LOST
         if self.phase is not Phase.HOLDING:
-            return State.IDLE
+            return {Phase.OVER: State.LOST, Phase.PAUSED: State.PAUSED}.get(self.phase, State.IDLE)
         if self.permit is not None:
             is_valid = self.refusal is None and self.permit.seconds_left(self._reached(now)) > 0
             return State.ACTIVE if is_valid else State.LOST

@@ -98,6 +98,14 @@ class Terms(ABC):
         return MappingProxyType(dict(allowance.display.units or allowance.claims.use))
 
     @property
+    def meters(self) -> Sequence[str]:
+        """The names of the license's meters, without a call. A loan from a file names only the unlimited ones."""
+        granted = self._standing.permit or self._standing.allowance
+        if granted is None or not self.state.entitled:
+            return ()
+        return tuple(sorted({*(granted.display.meters or ()), *granted.claims.unl}))
+
+    @property
     def position(self) -> Optional[int]:
         """The position in the queue, from 1; None unless the acquire waits there."""
         return self._standing.position
@@ -218,8 +226,7 @@ class Terms(ABC):
         day, claims = read_day("released", released), self._standing.claims
         return claims is not None and claims.covers(day)
 
-    def check(self) -> None:
-        """Raise `SeatLost` unless the licensed work may continue."""
+    def _raise_unless_entitled(self) -> None:
         state = self.state
         if not state.entitled:
             why = self._standing.reason

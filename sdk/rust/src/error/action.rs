@@ -56,6 +56,7 @@ const BY_CODE: &[(&str, ErrorAction, &str)] = &[
     ("LICENSE_NOT_STARTED", Retry, ""),
     ("LICENSE_REVOKED", EnterKey, ""),
     ("LICENSE_SUSPENDED", ContactSupport, ""),
+    ("LOAN_REFUSED", ContactSupport, ""),
     ("LOAN_RETURNED", Retry, ""),
     ("LOGIN_REFUSED", SignIn, "The sign-in was not allowed. Sign in again."),
     ("LOGIN_TIMED_OUT", SignIn, "The sign-in took too long. Sign in again."),

@@ -26,6 +26,7 @@ const REFUSALS: &[(&str, ErrorKind, &str)] = &[
     ("LICENSE_NOT_STARTED", ErrorKind::LicenseRefused, "Wait for its first day, or ask the vendor for an earlier start."),
     ("LICENSE_REVOKED", ErrorKind::LicenseRefused, "Ask the vendor for a new license."),
     ("LICENSE_SUSPENDED", ErrorKind::LicenseRefused, "Ask the vendor how to use it again."),
+    ("LOAN_REFUSED", ErrorKind::Refused, "Ask the person who manages your licenses."),
     ("METER_LIMIT_REACHED", ErrorKind::Refused, "Buy more, or wait for the next reset."),
     ("METER_NOT_FOUND", ErrorKind::Refused, "Ask the vendor for a license that includes it."),
     ("MOVES_USED_UP", ErrorKind::Refused, "Wait until a move is free, or ask the vendor."),

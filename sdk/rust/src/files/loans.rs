@@ -72,6 +72,12 @@ impl LoanFiles {
         other.unwrap_or(own)
     }
 
+    /// These files, or those to which they have moved since they were found.
+    fn followed(&self) -> Self {
+        let moved_to = self.codes().ok().and_then(|codes| codes.moved_to);
+        self.under(moved_to.unwrap_or_else(|| self.prefix.clone()))
+    }
+
     /// This machine's files of another prefix.
     pub(crate) fn under(&self, prefix: String) -> Self {
         Self { prefix, ..self.clone() }
@@ -180,6 +186,7 @@ impl SeatLoans {
     /// Returns the usable loan that ends last. A loan whose units add up is locked, so no other process gets it until
     /// `leave`.
     pub(crate) fn latest(&mut self, clock: &Clock) -> Option<HeldLoan> {
+        self.files = self.files.followed();
         self.files.recent(clock).into_iter().find(|loan| {
             let (stated, left) = (&loan.token.allowance.usage, loan.token.life_left(&clock.now()));
             let covers = usage::covers(stated, &self.named);

@@ -434,6 +434,10 @@ impl Store {
         }
     }
 
+    pub(crate) const fn is_closed(&self) -> bool {
+        matches!(self.lock, Lock::Closed)
+    }
+
     /// In a forked child: closes this copy of the lock, which the parent keeps.
     pub(crate) fn leave(&mut self) {
         self.lock = Lock::Closed;

@@ -68,6 +68,10 @@ pub(super) struct Hardware {
     is_wsl: bool,
     /// The worldwide names of the disks whose serial number is a placeholder; on Windows, the serial numbers.
     disk_names: Vec<String>,
+    /// Those of the ids above that come and go: of parts in a dock or an enclosure, and all under WSL.
+    volatile: Vec<String>,
+    /// Under WSL, the name of the Windows computer. Copies of one image differ only in it.
+    pub(super) wsl_host: Option<String>,
     place: Place,
 }
 
@@ -148,7 +152,18 @@ impl Hardware {
         // In a container, ignore a machine-id that is not mounted from outside. It comes from the image, so all
         // containers of that image share it.
         let machine_id = machine_id(root).filter(|(file, _)| place != Place::MarkedContainer || is_mounted(file));
+        let setting = |name: &str| text(&root.join("proc/sys/kernel").join(name)).map(|text| text.to_lowercase());
+        let is_wsl = setting("osrelease").is_some_and(|name| name.contains("microsoft"));
+        let wsl_host = (is_wsl && place == Place::Computer)
+            .then(|| setting("hostname"))
+            .flatten();
+        let is_volatile = |device: &Path| wsl_host.is_some() || is_removable(device);
+        let loose_cards = (cards.iter().filter(|card| is_volatile(&card.join("device"))))
+            .filter_map(|card| permanent_address(&card.join("address")).or_else(|| assigned_address(card)));
+        let loose_disks = (disks.iter().filter(|(_, disk)| is_volatile(disk))).map(|(serial, _)| serial.clone());
         Self {
+            volatile: loose_cards.chain(loose_disks).collect(),
+            wsl_host,
             is_image: if place == Place::MarkedContainer {
                 machine_id.is_none()
             } else {
@@ -174,10 +189,18 @@ impl Hardware {
             disks: disks.into_iter().map(|(serial, _)| serial).collect(),
             assigned_addresses: cards.iter().filter_map(|card| assigned_address(card)).collect(),
             bonded_addresses: cards.iter().filter_map(|card| bonded_address(card)).collect(),
-            is_wsl: text(&root.join("proc/sys/kernel/osrelease"))
-                .is_some_and(|name| name.to_lowercase().contains("microsoft")),
+            is_wsl,
             ..Self::default()
         }
+    }
+
+    /// This machine without its volatile parts.
+    pub(super) fn lasting(&self) -> Self {
+        let mut lasting = self.clone();
+        for ids in [&mut lasting.macs, &mut lasting.disks, &mut lasting.assigned_addresses] {
+            ids.retain(|id| !self.volatile.contains(id));
+        }
+        lasting
     }
 
     /// The id that the operating system has for this installation.
@@ -198,6 +221,7 @@ impl Hardware {
     }
 
     /// The ids of a permit's parts. The smallest of several comes first, because device names can change at a restart.
+    /// Volatile ones come last.
     pub(super) fn part_ids(&self) -> PartIds {
         let ordered = |kinds: &[&[String]]| {
             let mut ids: Vec<String> = Vec::new();
@@ -206,6 +230,7 @@ impl Hardware {
                     ids.push(id.clone());
                 }
             }
+            ids.sort_by_key(|id| self.volatile.contains(id));
             ids
         };
         let system = Vec::from_iter(self.anchor().map(str::to_owned));
@@ -246,7 +271,7 @@ impl Hardware {
         let mut ids = self.ids(self.macs.first(), self.disks.first());
         let grade = if self.anchor().is_some() {
             Grade::Strong
-        } else if self.macs.is_empty() && self.disks.is_empty() {
+        } else if self.macs.is_empty() && self.disks.is_empty() && self.wsl_host.is_none() {
             ids.push(("hostname", host_name));
             Grade::Ephemeral
         } else {
@@ -279,6 +304,7 @@ impl Hardware {
             ("cpu", self.cpu.as_ref()),
             ("mac", mac),
             ("disk", disk),
+            ("hostname", self.wsl_host.as_ref()),
         ];
         all.into_iter()
             .filter_map(|(name, id)| Some((name, id?.as_str())))
@@ -416,6 +442,12 @@ fn serial(disk: &Path) -> Option<String> {
 
 fn is_on_usb(device: &Path) -> bool {
     fs::canonicalize(device).is_ok_and(|path| path.to_string_lossy().contains("/usb"))
+}
+
+/// Whether the device is behind an external port, such as Thunderbolt. Linux marks the PCI device.
+fn is_removable(device: &Path) -> bool {
+    let is_marked = |one: &Path| text(&one.join("removable")).as_deref() == Some("removable");
+    fs::canonicalize(device).is_ok_and(|path| path.ancestors().any(is_marked))
 }
 
 /// The entries of a directory, sorted by name.

@@ -26,6 +26,8 @@ struct Record {
     /// Hashes of the machine's network cards and disks, by which it is recognised.
     cards: BTreeSet<String>,
     disks: BTreeSet<String>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    hosts: BTreeSet<String>,
 }
 
 impl Record {
@@ -39,6 +41,7 @@ impl Record {
             source: found.source.clone(),
             cards: hardware.cards().map(hash).collect(),
             disks: hardware.disks.iter().map(hash).collect(),
+            hosts: hardware.wsl_host.iter().map(hash).collect(),
         }
     }
 
@@ -48,9 +51,13 @@ impl Record {
 
     /// Distinguishes a machine with new parts from a copy of its disk in another machine. Clones of a virtual machine
     /// have the same machine-id but different network cards, so the cards decide. If one side has no cards, the disks
-    /// decide.
+    /// decide, and under WSL the name of the Windows computer.
     fn is_of(&self, hardware: &Record) -> bool {
-        let pairs = [(&self.cards, &hardware.cards), (&self.disks, &hardware.disks)];
+        let pairs = [
+            (&self.cards, &hardware.cards),
+            (&self.disks, &hardware.disks),
+            (&self.hosts, &hardware.hosts),
+        ];
         let mut comparable = pairs
             .into_iter()
             .filter(|(kept, present)| !kept.is_empty() && !present.is_empty());
@@ -80,6 +87,15 @@ pub(super) fn recall(path: &Path, hardware: &Hardware) -> Option<Fingerprint> {
         source: record.source.clone(),
     };
     record.is_of(&Record::new(&found, hardware)).then_some(found)
+}
+
+/// Under WSL: whether nothing in the file shows that this computer has written it.
+pub(super) fn may_be_of_image(path: &Path, found: &Fingerprint, present: &Hardware) -> bool {
+    let own = Record::new(found, present);
+    let is_foreign = |kept: Record| {
+        kept.cards.is_disjoint(&own.cards) && kept.disks.is_disjoint(&own.disks) && kept.hosts.is_disjoint(&own.hosts)
+    };
+    present.wsl_host.is_some() && Record::read(path).is_some_and(is_foreign)
 }
 
 /// The file's name. It depends on the machine, because a home directory can be shared, and on the product.

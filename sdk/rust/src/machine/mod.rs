@@ -96,7 +96,7 @@ impl License {
 
 pub(crate) struct Machine {
     pub(crate) fingerprint: Fingerprint,
-    /// Measured at every start. May be `None` if the application chose the fingerprint, or in a container.
+    /// Measured at every start. `None` if the application chose the fingerprint, in a container, or with volatile parts.
     pub(crate) hardware_hash: Option<String>,
     /// The hardware ids for permits. Empty in a pod, and if the fingerprint is ephemeral or differs from the measured
     /// one.
@@ -211,10 +211,10 @@ impl Machine {
         license: &License,
         env: &Variables,
         directory: Option<&Path>,
-        hardware: Hardware,
+        mut present: Hardware,
         host_name: &str,
     ) -> Self {
-        let scope = license.scope_of(&license.key);
+        let (scope, hardware) = (license.scope_of(&license.key), present.lasting());
         if env.get("KUBERNETES_SERVICE_HOST").is_some() {
             let (ids, grade) = pod_ids(|name| env.get(name), host_name);
             let in_container = || (grade != Grade::Ephemeral).then(|| hardware_hash_of(&ids));
@@ -238,9 +238,14 @@ impl Machine {
         }
         let path = directory.map(|directory| directory.join(memory::file_name(&hardware, license.prefix())));
         let remembered = path.as_deref().and_then(|path| memory::recall(path, &hardware));
+        // Such a file stays as it is, so that every start sends the hash by which the copies of that image differ.
+        let may_be_of_image = (path.as_deref().zip(remembered.as_ref()))
+            .is_some_and(|(path, stored)| memory::may_be_of_image(path, stored, &present));
+        // Without it, these are the ids from which the fingerprints of existing state files were made.
+        present.wsl_host = None;
         let fingerprint = remembered.unwrap_or_else(|| {
             let is_known = is_known(license, directory);
-            let mut former = hardware.former_ids().flat_map(|ids| {
+            let mut former = present.former_ids().flat_map(|ids| {
                 let hashed = |key: Zeroizing<String>| Fingerprint::of(license.scope_of(&key), &ids, found.grade).value;
                 license.spellings().map(hashed)
             });
@@ -249,13 +254,15 @@ impl Machine {
                 .unwrap_or_else(|| found.value.clone());
             Fingerprint { value, ..found.clone() }
         });
-        let hardware_hash = Some(hardware_hash_of(&hardware.hardware_hash_ids()));
+        // If a volatile part would be in the hash, none is sent. The server then knows the machine by its fingerprint.
+        let ids = hardware.hardware_hash_ids();
+        let hardware_hash = (may_be_of_image || ids == present.hardware_hash_ids()).then(|| hardware_hash_of(&ids));
         Self {
             fingerprint,
             hardware_hash,
-            part_ids: hardware.part_ids(),
+            part_ids: present.part_ids(),
             is_from_variables: false,
-            memory: path.map(|path| (path, hardware)),
+            memory: path.filter(|_| !may_be_of_image).map(|path| (path, hardware)),
         }
     }
 }
@@ -263,7 +270,8 @@ impl Machine {
 /// The hardware hash of a machine that environment variables name, or `None` in a container. It includes the real
 /// hardware, so two computers with the same name still differ.
 fn hardware_hash_of_variables(hardware: &Hardware, names: &Ids<'_>) -> Option<String> {
-    (!hardware.is_container()).then(|| hardware_hash_of(&[hardware.hardware_hash_ids(), names.clone()].concat()))
+    (!hardware.is_container())
+        .then(|| hardware_hash_of(&[hardware.lasting().hardware_hash_ids(), names.clone()].concat()))
 }
 
 /// Returns a function that says whether a state file or a lock file exists for a fingerprint.

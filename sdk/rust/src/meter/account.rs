@@ -137,6 +137,10 @@ impl Account {
         }
     }
 
+    pub(super) fn stop_holding_ahead(&mut self) {
+        self.slots[0].hold.stop_holding_ahead();
+    }
+
     /// Spends or reserves without a call, if a hold has room. Without a file, only a fresh grant is enough.
     pub(super) fn take(&mut self, take: Take, is_granted: bool, now: f64) -> Option<Taken> {
         let (Take::Spend(amount) | Take::Reserve(amount)) = take;

@@ -9,6 +9,9 @@ use super::hold::{AMOUNT_MAX, Call, Grant, Record};
 use crate::clock::{moment, parse_time, seconds};
 use crate::error::Error;
 
+/// The length of the day on which summer time ends.
+const DAY_SECONDS_MAX: f64 = 25.0 * 3600.0;
+
 /// How much of a meter is used, and how much is left.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
@@ -23,7 +26,7 @@ pub struct Balance {
     pub used: u64,
     /// What this process can still spend of the allowance and the top-ups, without overage.
     pub left: Option<u64>,
-    /// What all processes hold, to spend it without a call.
+    /// What other processes and open reservations hold. It is not a part of `left`.
     pub held: u64,
     /// The part of `used` that is overage.
     pub overage: u64,
@@ -75,9 +78,10 @@ impl Answer {
         };
         let taken = record.total.saturating_sub(reported).saturating_add(record.reserved);
         let mut balance = self.balance.clone()?;
-        balance.left = balance
-            .left
-            .map(|left| left.saturating_add(self.own).saturating_sub(taken));
+        if let Some(free) = balance.left {
+            let left = free.saturating_add(self.own).saturating_sub(taken);
+            (balance.left, balance.held) = (Some(left), balance.held.saturating_add(free).saturating_sub(left));
+        }
         Some(balance)
     }
 }
@@ -86,6 +90,14 @@ impl Balance {
     /// The balance of a refusal, if it has one.
     pub(super) fn in_problem(error: &Error) -> Option<Self> {
         Self::read(&serde_json::from_str::<Value>(&error.problem()?).ok()?["meter"])
+    }
+
+    /// The next reset in a refusal, if it comes every day. The day alone then says nothing.
+    pub(super) fn daily_reset(error: &Error) -> Option<f64> {
+        let problem: Value = serde_json::from_str(&error.problem()?).ok()?;
+        let time = |name: &str| parse_time(problem["meter"][name].as_str()?);
+        let (from, until) = (time("started_at")?, time("resets_at")?);
+        (until - from <= DAY_SECONDS_MAX).then_some(until)
     }
 
     fn read(body: &Value) -> Option<Self> {

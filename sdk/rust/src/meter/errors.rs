@@ -2,6 +2,7 @@
 
 use super::balance::Balance;
 use super::hold::AMOUNT_MAX;
+use crate::clock::minute;
 use crate::error::{Error, ErrorAction};
 
 const NAME_BYTES_MAX: usize = 32;
@@ -34,6 +35,16 @@ pub(super) fn missed(error: &Error, name: &str, room: u64) -> Error {
         .followed_by(&format!("Until then, {room} {name} can be used."))
 }
 
+pub(super) fn falling_total(stated: u64, total: u64) -> Error {
+    Error::configuration(format!(
+        "A cost is the running total, which was already {stated}; got {total}."
+    ))
+}
+
+pub(super) fn paused() -> Error {
+    Error::connection("A paused seat makes no calls.").with_remedy("Read the balance while the seat is working.")
+}
+
 pub(super) fn borrowed() -> Error {
     let message =
         "A borrowed seat makes no calls, so it can use only unlimited meters and what this computer already holds.";
@@ -46,7 +57,10 @@ pub(super) fn borrowed() -> Error {
 pub(super) fn explained(error: Error, name: &str) -> Error {
     match error.code() {
         "METER_LIMIT_REACHED" => {
-            let reset = error.date().map(|day| format!(" The next reset is on {day}."));
+            let reset = error.date().map(|day| match Balance::daily_reset(&error) {
+                Some(time) => format!(" The next reset is at {}.", minute(time)),
+                None => format!(" The next reset is on {day}."),
+            });
             let shop = error.renewal_url().map(|page| format!(" Buy more at {page}."));
             let next = reset.unwrap_or_default() + shop.as_deref().unwrap_or(" Ask the vendor for more.");
             let held = Balance::in_problem(&error).map(|it| it.held).filter(|held| *held > 0);

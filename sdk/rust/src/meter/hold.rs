@@ -130,6 +130,11 @@ impl Hold {
     /// Counts the open reservations as used, and asks for nothing ahead any more.
     pub(super) fn finish(&mut self) {
         self.record.total = sum(self.record.total, std::mem::take(&mut self.record.reserved));
+        self.stop_holding_ahead();
+    }
+
+    /// Lets the next report keep only the open reservations and the offline amount.
+    pub(super) fn stop_holding_ahead(&mut self) {
         self.recent.clear();
     }
 

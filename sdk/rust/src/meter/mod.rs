@@ -11,21 +11,24 @@ mod hold;
 mod leftovers;
 mod other_holds;
 mod reporter;
+mod reservation;
 #[cfg(all(test, feature = "testing"))]
 mod simulation;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, mpsc};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use self::account::{Account, SlotId, Take, Taken, Waiter};
+use self::account::{Account, Take, Taken, Waiter};
 pub use self::balance::Balance;
 use self::hold::QUIET_SECONDS;
 pub(crate) use self::hold::Record;
 pub(crate) use self::leftovers::Leftovers;
 use self::other_holds::OtherHolds;
+use self::reservation::Due;
+pub use self::reservation::Reservation;
+use crate::allowance::BORROWED;
 use crate::engine::Engine;
 use crate::error::Error;
 use crate::files::HoldFiles;
@@ -58,6 +61,8 @@ struct State {
     accounts: BTreeMap<String, Account>,
     /// The meters and offline amounts that servers have named.
     named: BTreeSet<(String, u64)>,
+    /// The open reservations with a running total, which a release counts instead of their amounts.
+    streams: BTreeMap<u64, Due>,
     stage: Stage,
     thread: Option<JoinHandle<()>>,
     /// The server of the attempt in progress.
@@ -89,21 +94,12 @@ impl State {
     }
 }
 
-/// An amount that [`Seat::reserve`] has set aside. Dropping it gives the amount back.
-#[must_use = "the amount is released when the reservation is dropped"]
-pub struct Reservation {
-    meters: Arc<Meters>,
-    name: String,
-    slot: SlotId,
-    amount: u64,
-    cost: u64,
-}
-
 impl Seat {
     /// Counts `amount` on a meter, or fails and counts nothing. It waits for a server only if this process holds too
     /// little. When too little is left, the error is `METER_LIMIT_REACHED`.
     pub fn spend(&self, meter: &str, amount: u64) -> Result<(), Error> {
         let (name, take) = (errors::name(meter)?, Take::Spend(errors::amount(amount)?));
+        let _working = self.block(false)?;
         let taken = self.metered(|standing| self.meters.take(&name, standing, take))?;
         self.meters.report_if_needed(&name, &taken);
         Ok(())
@@ -112,19 +108,26 @@ impl Seat {
     /// Sets `amount` aside for work whose cost is known only afterwards. It fails as [`spend`](Self::spend) does.
     pub fn reserve(&self, meter: &str, amount: u64) -> Result<Reservation, Error> {
         let (name, take) = (errors::name(meter)?, Take::Reserve(errors::amount(amount)?));
+        let working = self.block(false)?;
         let taken = self.metered(|standing| self.meters.take(&name, standing, take))?;
-        Ok(Reservation {
-            meters: self.meters.clone(),
-            name,
-            slot: taken.slot,
-            amount,
-            cost: 0,
-        })
+        Ok(Reservation::new(self.meters.clone(), name, taken.slot, amount, working))
+    }
+
+    /// The names of the license's meters, without a call. A loan from a file names only the unlimited ones.
+    pub fn meter_names(&self) -> Vec<String> {
+        let standing = self.standing();
+        let terms = SignedTerms::of(&standing).filter(|_| self.state_of(&standing).is_entitled());
+        let names = terms
+            .iter()
+            .flat_map(|terms| terms.display.meters.keys().chain(terms.unlimited_meters));
+        names.cloned().collect::<BTreeSet<_>>().into_iter().collect()
     }
 
     /// Asks the server for a meter's balance. Without a server, it returns the last known one.
     pub fn meter(&self, name: &str) -> Result<Balance, Error> {
         let name = errors::name(name)?;
+        // After a sleep, this asks the server. `metered` reports a lost seat.
+        let _ = self.check();
         self.metered(|standing| self.meters.read(&name, standing))
     }
 
@@ -132,7 +135,7 @@ impl Seat {
         let attempt = || {
             let standing = self.standing();
             if !self.state_of(&standing).is_entitled() {
-                let lost = self.check().err().filter(|_| self.reason().is_some());
+                let lost = self.entitled().err().filter(|_| self.reason().is_some());
                 return Err(lost.unwrap_or_else(Error::no_seat));
             }
             let result = self.meters.warnings.collect(|| work(&standing));
@@ -147,50 +150,6 @@ impl Seat {
             }
             result => result,
         }
-    }
-}
-
-impl Reservation {
-    /// Counts the real cost, which may be above the reservation. It fails only for a cost of 2⁵³ or more, and then counts
-    /// the reserved amount. After the seat's release it does nothing, because that has counted the reserved amount.
-    pub fn used(mut self, cost: u64) -> Result<(), Error> {
-        self.set_cost(cost)
-    }
-
-    /// Sets what the drop counts. For wrappers, whose reservation stays open after a refused cost.
-    #[doc(hidden)]
-    pub fn set_cost(&mut self, cost: u64) -> Result<(), Error> {
-        self.cost = self.amount;
-        self.cost = errors::amount(cost)?;
-        Ok(())
-    }
-}
-
-impl Drop for Reservation {
-    fn drop(&mut self) {
-        let meters = &self.meters;
-        if meters.process != std::process::id() {
-            return;
-        }
-        let (mut state, now) = (meters.state(), meters.now());
-        let is_open = state.stage == Stage::Open;
-        let account = state.accounts.get_mut(&self.name).filter(|_| is_open);
-        let settled = meters
-            .warnings
-            .collect(|| account?.settle(self.slot, self.amount, self.cost, now));
-        meters.wake_soon(state, now);
-        if let Some(taken) = settled.filter(|_| self.cost > 0) {
-            meters.report_if_needed(&self.name, &taken);
-        }
-    }
-}
-
-impl fmt::Debug for Reservation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Reservation")
-            .field("meter", &self.name)
-            .field("amount", &self.amount)
-            .finish_non_exhaustive()
     }
 }
 
@@ -237,7 +196,9 @@ impl Meters {
         if self.takes_offline {
             self.other_holds.prepare(&standing);
         }
-        let Some(terms) = SignedTerms::of(&standing).filter(|terms| !terms.display.meters.is_empty()) else {
+        let is_loan = (standing.token.as_ref()).is_some_and(|token| token.allowance.signed.session_id == BORROWED);
+        let Some(terms) = SignedTerms::of(&standing).filter(|terms| !is_loan && !terms.display.meters.is_empty())
+        else {
             return;
         };
         let (mut state, now) = (self.state(), self.now());
@@ -264,6 +225,11 @@ impl Meters {
         self.warnings.collect(|| self.prepare());
     }
 
+    /// Lets the next reports return what is held ahead. A loan makes no calls, so it could not.
+    pub(crate) fn stop_holding_ahead(&self) {
+        self.state().accounts.values_mut().for_each(Account::stop_holding_ahead);
+    }
+
     /// Reports for at most `timeout`, and unlocks the files.
     pub(crate) fn release(self: &Arc<Self>, timeout: Duration, keeps_offline: bool) {
         self.warnings.collect(|| {
@@ -277,6 +243,9 @@ impl Meters {
                     Stage::Ended
                 };
                 state.is_stalled = true;
+                for due in std::mem::take(&mut state.streams).values() {
+                    due.settle(&mut state, now);
+                }
                 state
                     .accounts
                     .values_mut()

@@ -12,6 +12,7 @@ use super::{Meters, Stage, State, errors};
 use crate::allowance::BORROWED;
 use crate::error::Error;
 use crate::net::Transport;
+use crate::protocol::Phase;
 use crate::system;
 
 /// A call of the application that began during a missed round gets its own round, unless it has waited this long.
@@ -152,7 +153,11 @@ impl Meters {
     }
 
     fn request(&self, name: &str, call: &Call) -> Result<Value, Error> {
+        let is_open = self.state().stage == Stage::Open;
         let (mut body, standing) = (json!(call), &self.shared.progress().standing);
+        if is_open && standing.phase == Phase::Paused && !matches!(call, Call::Report(_)) {
+            return Err(errors::paused());
+        }
         let session_id = standing.token.as_ref().map(|token| &token.allowance.signed.session_id);
         if session_id.is_some_and(|id| id == BORROWED) {
             return Err(errors::borrowed());

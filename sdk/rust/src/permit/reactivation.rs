@@ -18,6 +18,7 @@ pub(super) fn acquire(exchange: &mut Exchange, shared: &Shared, timeout: f64) ->
         request_id: format!("req_{}", hex(&random::<16>())),
         replaces: None,
         may_wait: false,
+        resumes: false,
     };
     let may_send = |socket: &TcpStream| {
         let mut progress = shared.progress();

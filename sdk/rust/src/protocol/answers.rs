@@ -56,7 +56,7 @@ impl Protocol {
         );
         let is_starting = self.standing.phase == Phase::Starting;
         self.session = Some(token.allowance.signed.session_id.clone());
-        self.standing = Standing::of(Phase::Holding, Some(token), None);
+        self.hold(Standing::of(Phase::Holding, Some(token), None));
         self.standing.answered_at = Some(now.wall);
         (self.kept, self.waiting, self.is_discarded) = (Kept::default(), Waiting::default(), false);
         self.rounds.granted(leader);
@@ -118,6 +118,7 @@ impl Protocol {
 
     /// After a refusal, deletes a token that allows an offline start. Otherwise going offline would bypass the refusal.
     pub(super) fn discard(&mut self, now: &Reading, is_limit: bool) {
+        self.resumes_offline = false;
         if let Some(token) = self
             .last_token()
             .filter(|token| !self.is_discarded && token.allowance.starts_offline())
@@ -205,11 +206,17 @@ impl Protocol {
     }
 
     pub(super) fn give_back(&mut self, url: usize, session_id: String) {
-        let (request, timeout) = (
-            Request::Release { session_id },
-            self.pace.timeout.min(GIVE_BACK_SECONDS),
-        );
-        self.actions.push(Action::GiveBack(Call { request, url, timeout }));
+        self.actions
+            .push(Action::GiveBack(self.single_release(url, session_id)));
+    }
+
+    /// A release that is not repeated.
+    pub(super) fn single_release(&self, url: usize, session_id: String) -> Call {
+        Call {
+            request: Request::Release { session_id },
+            url,
+            timeout: self.pace.timeout.min(GIVE_BACK_SECONDS),
+        }
     }
 
     fn start_failed(&mut self, now: &Reading, error: Error, may_repeat: bool) {
@@ -217,7 +224,10 @@ impl Protocol {
         stored.is_failing = true;
         let due = now.boot + self.next_round(now, START_CEILING_SECONDS);
         if stored.state(now).is_entitled() {
-            self.standing = stored;
+            // A pause has deleted this token from the disk, where it would allow an offline start.
+            let starts_offline = stored.token.as_ref().is_some_and(|it| it.allowance.starts_offline());
+            self.is_discarded |= self.paused.is_some() && !starts_offline;
+            self.hold(stored);
             self.advance(now);
             self.due = Some(due);
             self.save(now);

@@ -21,6 +21,8 @@ pub(crate) enum Request {
         request_id: String,
         replaces: Option<String>,
         may_wait: bool,
+        /// Whether the seat was paused until now.
+        resumes: bool,
     },
     /// A long poll of the queue, which the server may hold for `seconds`. `position` is the last position that the
     /// client has seen.
@@ -151,6 +153,11 @@ pub(crate) enum Action {
     },
     /// Keep the stored token for an offline start. Its session has ended.
     Keep,
+    /// End a session while the application runs on: keep or delete its stored token, and then make the release once.
+    LeaveSession {
+        release: Call,
+        keeps_token: bool,
+    },
     /// Save the used time of this loan, and report whether the machine still has it and which loan ends last.
     CheckLoan(HeldLoan),
     Announce(StateChange),

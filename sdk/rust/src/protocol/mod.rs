@@ -11,6 +11,7 @@ mod high_water_mark;
 mod invariants;
 mod messages;
 mod offline;
+mod pause;
 mod rounds;
 mod standing;
 #[cfg(test)]
@@ -77,6 +78,9 @@ pub(crate) struct Protocol {
     due: Option<f64>,
     give_up: f64,
     saved: f64,
+    /// From a pause until an acquire succeeds: the paused seat, and whether its token may still be used offline.
+    paused: Option<Standing>,
+    resumes_offline: bool,
     /// The actions of the current event.
     actions: Vec<Action>,
 }
@@ -104,6 +108,8 @@ impl Protocol {
             due: None,
             give_up: 0.0,
             saved: 0.0,
+            paused: None,
+            resumes_offline: false,
             actions: Vec::new(),
         }
     }
@@ -126,7 +132,8 @@ impl Protocol {
     pub(crate) fn start(&mut self, now: &Reading, kept: Kept) -> Vec<Action> {
         let loan = kept.loan.clone().filter(|loan| loan.token.life_left(now) > 0.0);
         self.standing = Standing::of(Phase::Starting, None, None);
-        self.kept = kept;
+        (self.kept, self.is_discarded) = (kept, false);
+        self.rounds.restart();
         self.give_up = now.boot + self.pace.acquire_timeout;
         self.waiting = Waiting::new(now.boot, self.pace.wait);
         self.use_new_request_id();
@@ -175,7 +182,7 @@ impl Protocol {
             }
             self.count(next, now);
         } else if is_held && (is_starting || has_time) {
-            self.standing = Standing::of(Phase::Holding, Some(loan.token.clone()), None);
+            self.hold(Standing::of(Phase::Holding, Some(loan.token.clone()), None));
             (self.loan, self.kept) = (Some(loan), Kept::default());
             self.actions.extend(is_starting.then_some(Action::Started));
             self.settle(now);
@@ -217,17 +224,11 @@ impl Protocol {
         self.take_actions()
     }
 
-    /// The application asks for the license's current terms, so the next call becomes due now.
-    pub(crate) fn hurry(&mut self, now: &Reading) {
-        if self.standing.phase == Phase::Holding {
-            self.due = self.due.map(|_| now.boot);
-        }
-    }
-
     /// The application releases the seat and waits up to `budget` seconds.
     pub(crate) fn release(&mut self, now: &Reading, budget: f64) -> Vec<Action> {
         let phase = self.standing.phase;
         let leftover = self.kept.leftover.clone().filter(|_| phase == Phase::Holding);
+        let was_paused = self.paused.take().is_some();
         self.loan = None;
         let ticket = std::mem::take(&mut self.waiting).ticket;
         self.session = self
@@ -239,8 +240,9 @@ impl Protocol {
         self.leaving = self.standing.outlasts_release().then(|| self.standing.clone());
         self.standing = Standing::of(Phase::Releasing, None, self.standing.error.take());
         // While starting, the file's token belongs to an earlier run. Cancelling the acquire does not release it.
-        if phase != Phase::Starting {
-            self.actions.extend(self.leaving.is_none().then_some(Action::Forget));
+        if phase != Phase::Starting || was_paused {
+            self.actions
+                .extend((self.leaving.is_none() && !was_paused).then_some(Action::Forget));
             self.settle(now);
         }
         if self.session.is_none() {
@@ -335,6 +337,7 @@ impl Protocol {
                     request_id: self.request_id.clone(),
                     replaces: self.kept.leftover.clone(),
                     may_wait: self.pace.wait > 0.0 && self.standing.phase == Phase::Starting,
+                    resumes: self.paused.is_some(),
                 }
             }
         };
@@ -407,7 +410,7 @@ impl Protocol {
             .standing
             .cause()
             .cloned()
-            .filter(|_| !matches!(state, State::Active | State::Idle));
+            .filter(|_| !matches!(state, State::Active | State::Idle | State::Paused));
         self.actions.push(Action::Announce(StateChange {
             previous,
             state,
@@ -416,6 +419,10 @@ impl Protocol {
         if state == State::Grace && previous != state {
             self.save(now);
         }
+    }
+
+    fn hold(&mut self, standing: Standing) {
+        (self.standing, self.paused) = (standing, None);
     }
 
     fn over(&mut self, now: &Reading, error: Error) {
@@ -427,7 +434,7 @@ impl Protocol {
 
     fn fail(&mut self, error: Error) {
         let error = offline::naming_loan(error, &self.kept);
-        self.standing = Standing::of(Phase::Idle, None, Some(error.clone()));
+        self.standing = (self.paused.clone()).unwrap_or_else(|| Standing::of(Phase::Idle, None, Some(error.clone())));
         (self.due, self.waiting) = (None, Waiting::default());
         self.actions.push(Action::Failed(error));
     }

@@ -24,12 +24,14 @@ pub enum State {
     Grace,
     /// The seat is lost.
     Lost,
+    /// The application was idle, and has given its seat back. [`Seat::working`](crate::Seat::working) takes one again.
+    Paused,
 }
 
 impl State {
     /// Whether the licensed work may continue.
     pub const fn is_entitled(self) -> bool {
-        matches!(self, Self::Active | Self::Degraded | Self::Grace)
+        matches!(self, Self::Active | Self::Degraded | Self::Grace | Self::Paused)
     }
 }
 
@@ -41,6 +43,7 @@ impl fmt::Display for State {
             Self::Degraded => "degraded",
             Self::Grace => "grace",
             Self::Lost => "lost",
+            Self::Paused => "paused",
         })
     }
 }
@@ -74,6 +77,7 @@ pub(crate) enum Phase {
     Idle,
     Starting,
     Holding,
+    Paused,
     Over,
     Releasing,
 }
@@ -145,6 +149,7 @@ impl Standing {
         let token = match (self.phase, &self.token) {
             (Phase::Holding, Some(token)) => token,
             (Phase::Over | Phase::Holding, _) => return State::Lost,
+            (Phase::Paused, _) => return State::Paused,
             _ => return State::Idle,
         };
         if self.refusal.is_none() && token.life_left(now) > 0.0 {
@@ -197,7 +202,7 @@ impl Standing {
                 .is_some_and(|token| token.allowance.is_plain_lenient())
     }
 
-    pub(super) fn life_left(&self, now: &Reading) -> f64 {
+    pub(crate) fn life_left(&self, now: &Reading) -> f64 {
         self.token.as_ref().map_or(0.0, |token| token.life_left(now))
     }
 }

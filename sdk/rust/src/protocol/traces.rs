@@ -62,6 +62,8 @@ pub(super) fn allowance(value: &Value) -> Allowance {
         usage: trust::SessionUse {
             adds_up: value["sum"] == true,
             starts_offline: value["ost"] == true,
+            idle_seconds: index(&value["idl"]).map(|seconds| seconds.try_into().unwrap()),
+            resumes_offline: value["iof"] == true,
             ..trust::SessionUse::default()
         },
         signed: Signed {
@@ -134,7 +136,8 @@ fn written(action: &Action) -> Value {
             request_id,
             replaces,
             may_wait,
-        } => json!([name, "acquire", url, timeout, request_id, replaces, may_wait]),
+            resumes,
+        } => json!([name, "acquire", url, timeout, request_id, replaces, may_wait, resumes]),
         Request::Wait {
             ticket,
             position,
@@ -146,6 +149,9 @@ fn written(action: &Action) -> Value {
     match action {
         Action::Send(sent) => call("send", sent),
         Action::GiveBack(sent) => call("give_back", sent),
+        Action::LeaveSession { release, keeps_token } => {
+            json!(["leave_session", keeps_token, call("give_back", release)])
+        }
         Action::Save(token) => json!([
             "save",
             token.allowance.claims.seq.get(),
@@ -208,11 +214,13 @@ fn replay(trace: &Value) {
                 let found = &step["loan_checked"];
                 protocol.loan_checked(held, &now, loan(&found["latest"]), found["is_held"] == true)
             }
+            _ if step.get("idle").is_some() && protocol.is_ready_to_pause(&now) => protocol.pause(&now),
+            _ if step.get("idle").or(step.get("hurry")).is_some() => protocol.hurry(&now, loan(&step["hurry"])),
             _ => protocol.woke(&now),
         };
         let then = json!({
             "actions": actions.iter().map(written).collect::<Vec<_>>(),
-            "state": protocol.standing().state(&now).to_string(),
+            "state": protocol.shown().state(&now).to_string(),
             "wake_in": protocol.wake_in(&now),
         });
         assert!(

@@ -36,6 +36,7 @@ pub(super) struct Ledger {
     /// The offline time of activations, or `None` for floating seats.
     pub(super) offline_for: Option<OfflineFor>,
     pub(super) updates_until: Option<UnixSeconds>,
+    pub(super) idle_seconds: Option<u32>,
     pub(super) machines: Vec<Activated>,
     pub(super) signer: SessionSigner,
     pub(super) certificate: String,
@@ -88,6 +89,7 @@ impl Ledger {
             refusal: None,
             offline_for: None,
             updates_until: None,
+            idle_seconds: None,
             machines: Vec::new(),
             signer: SessionSigner::new(key.into(), &chain).expect("the key is certified"),
             certificate,
@@ -164,6 +166,8 @@ impl Ledger {
             adds_up: !share.named.is_empty(),
             starts_offline: false,
             unlimited_meters: self.meters.unlimited(),
+            idle_seconds: self.idle_seconds,
+            resumes_offline: self.idle_seconds.is_some() && share.named.is_empty(),
         };
         let Ok(token) = self.signer.sign_2(&claims, &self.dates(), &usage) else {
             return problem(500, "INTERNAL");

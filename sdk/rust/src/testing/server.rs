@@ -149,6 +149,11 @@ impl FakeUsher {
         self.served().ledger.updates_until = Some(trust::UnixSeconds::new(since_1970.as_secs()));
     }
 
+    /// Sets the plan's idle time, from the next answer on.
+    pub fn set_idle(&self, time: Duration) {
+        self.served().ledger.idle_seconds = Some(time.as_secs().try_into().unwrap_or(u32::MAX));
+    }
+
     /// Adds an entitlement, from the next answer on.
     pub fn set_entitlement(&self, name: &str, value: Entitlement) {
         self.served().ledger.entitlements.insert(name.to_owned(), value);

@@ -46,6 +46,13 @@ class Taken:
 
     amount: int
     parts: List[Tuple[Hold, int]]
+    cost: Optional[int] = None
+    """What the application has stated so far."""
+
+    @property
+    def due(self) -> int:
+        """What the reservation costs if it ends now."""
+        return self.amount if self.cost is None else self.cost
 
 
 @dataclass(eq=False)
@@ -181,8 +188,12 @@ class Account:
         for wish in list(self.wishes):
             self._finish(wish, copy.copy(error))
         for taken in list(self._open):
-            self.settle(taken, taken.amount, now)
+            self.settle(taken, taken.due, now)
         self.is_closing = True
+
+    def stop_holding_ahead(self) -> None:
+        """Let the next report keep only the open reservations and the offline amount."""
+        self._recent.clear()
 
     def stored_balance(self) -> Optional[Balance]:
         """Return the balance to show without a server."""
@@ -244,9 +255,8 @@ class Account:
             self._plan(now)
         self._grant(now)
         if balance.left is not None:
-            balance = replace(
-                balance, left=max(balance.left + answer.own - hold.reserved - hold.total + hold.booked, 0)
-            )
+            left = max(balance.left + answer.own - hold.reserved - hold.total + hold.booked, 0)
+            balance = replace(balance, left=left, held=max(balance.held + balance.left - left, 0))
         for wish in call.wishes:
             if wish.amount is None:
                 self._finish(wish, balance)

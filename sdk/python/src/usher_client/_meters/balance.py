@@ -20,7 +20,7 @@ class Balance:
     left: Optional[int] = None
     """Of the allowance and the top-ups, without overage and what others hold. None if the meter is unlimited."""
     held: int = 0
-    """What all processes have set aside."""
+    """What other processes and open reservations have set aside. It is not a part of `left`."""
     overage: int = 0
     """The part of `used` that is overage."""
     overage_left: Optional[int] = 0

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import json
+from datetime import timedelta
 from typing import Any, Mapping, Optional
 
-from .._dates import parse_time
+from .._dates import minute, parse_time
 from .._errors import ConnectionFailed, MeterLimitReached, MeterNotFound, Refused, TokenInvalid, UsherError
 from .._exchange import read_answer
 from .._http import CallFailed, Transport
@@ -14,6 +15,8 @@ from .balance import Balance
 from .hold import AMOUNT_MAX
 
 _ID_CHARACTERS_MAX = 128
+# The length of the day on which summer time ends.
+_DAY_MAX = timedelta(hours=25)
 
 
 def send(transport: Transport, server: int, call: Call, seat: Mapping[str, str], timeout: float, name: str) -> Answer:
@@ -65,6 +68,13 @@ def _balance(meter: Mapping[str, Any], name: str) -> Balance:
     return Balance(name, unlimited, allowance, used, left, held, overage, overage_left, resets_at, confirmed=True)
 
 
+def _next_reset(error: MeterLimitReached, balance: Optional[Balance]) -> str:
+    """A day is not enough for a reset that comes every day."""
+    start = parse_time(error._meter.get("started_at")) if balance and isinstance(error._meter, dict) else None
+    end = balance and balance.resets_at
+    return f"at {minute(end.timestamp())}" if start and end and end - start <= _DAY_MAX else f"on {error.date}"
+
+
 def _explained(error: Refused, name: str) -> UsherError:
     if isinstance(error, MeterNotFound):
         error.message = f"The license has no meter {name}."
@@ -75,7 +85,7 @@ def _explained(error: Refused, name: str) -> UsherError:
     if isinstance(error, MeterLimitReached):
         balance = balance_in(error, name)
         held = f" Computers that are running or offline hold {balance.held} {name}." if balance and balance.held else ""
-        reset = f" The next reset is on {error.date}." if error.date else ""
+        reset = f" The next reset is {_next_reset(error, balance)}." if error.date else ""
         buy = f" Buy more at {error.renewal_url}." if error.renewal_url else " Ask the vendor for more."
         return error._for_user(f"Your license does not have enough {name} left.{held}{reset}{buy}")
     return error

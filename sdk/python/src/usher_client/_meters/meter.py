@@ -18,7 +18,7 @@ from .._http import Transport
 from .._log import log
 from .._protocol import PASS_OVER_SECONDS
 from .._settings import Settings
-from .._state import Standing
+from .._state import Phase, Standing
 from .account import QUIET_SECONDS, Account, Answer, Call, Stated, Taken, Wish
 from .balance import Balance
 from .calls import balance_in, send
@@ -28,6 +28,7 @@ from .hold import Hold
 # On Windows, a signal does not end a wait for a lock.
 _SLICE_SECONDS = 0.2
 _RELEASED = "The seat was released."
+_PAUSED = "A paused seat has no session."
 _ON_LOAN = "A borrowed seat makes no calls, so it can use only unlimited meters and what this computer already holds."
 
 
@@ -127,6 +128,12 @@ class Meter:
         if os.getpid() == self._process:
             with contextlib.suppress(UsherError):
                 self.balance()
+
+    def report_for_loan(self) -> None:
+        """Report now, and return what is held ahead. A loan makes no calls, so it could not."""
+        with self._wake:
+            self._account.stop_holding_ahead()
+        self.flush()
 
     def balance(self) -> Balance:
         """Ask a server for the balance, or else return the stored one."""
@@ -367,6 +374,8 @@ class Meter:
 
     def _attempt(self, call: Call, target: _Target) -> Union[Answer, UsherError]:
         """Send a call. If the seat has ended unnoticed, refresh it, and send the call again."""
+        if self._engine.standing.phase is Phase.PAUSED and call.kind != "report" and not self._account.is_closing:
+            return ConnectionFailed(_PAUSED, remedy="Read the balance inside a `working()` block.")
         seat = self._seat()
         outcome = self._send(call, seat, target)
         if (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from types import TracebackType
-from typing import Callable, Optional, Tuple, Type
+from typing import AsyncContextManager, Callable, ContextManager, Optional, Tuple, Type
 
 from .._errors import ConfigurationError
 from .account import Taken
@@ -35,46 +35,61 @@ class _Reservation:
         self._find = meter
         self._amount = checked_amount(amount)
         self._open: Optional[Tuple[Meter, Taken]] = None
-        self._must_flush = self._is_done = False
+        self._has_refused = False
 
     def used(self, cost: int) -> None:
-        """Count the real cost instead of the reserved amount. Only the first call counts, and it needs no server.
+        """State the real cost, which needs no server. For a stream, state the running total after each part.
 
-        After an invalid cost, the reservation costs its amount, unless a valid cost follows.
+        The last cost counts, however the block ends. After only an invalid one, the reservation costs its amount.
         """
         if self._open is None:
             raise ConfigurationError("Call used() inside the reservation's `with` block.")
-        (meter, taken), self._is_done = self._open, True
-        self._must_flush |= meter.settle(taken, checked_amount(cost))
+        (_, taken), self._has_refused = self._open, True
+        if checked_amount(cost) < (taken.cost or 0):
+            raise ConfigurationError(f"used() takes the running total, which was already {taken.cost}; got {cost}.")
+        taken.cost = cost
 
-    def _meter(self) -> Meter:
+    def _check_closed(self) -> None:
         if self._open is not None:
             raise ConfigurationError("A reservation can be entered only once at a time.")
-        return self._find()
 
-    def _leave(self, *, has_failed: bool) -> Optional[Meter]:
+    def _leave(self, kind: Optional[Type[BaseException]]) -> Optional[Meter]:
         """Settle the reservation, and return its meter if a report must follow."""
         if self._open is None:
             return None
-        self.used(0 if has_failed and not self._is_done else self._amount)
-        (meter, _), self._open, self._is_done = self._open, None, False
-        return meter if self._must_flush else None
+        # The reader of a generator has stopped it, so the work has not failed.
+        is_free = kind is not None and not issubclass(kind, GeneratorExit) and not self._has_refused
+        (meter, taken), self._open, self._has_refused = self._open, None, False
+        return meter if meter.settle(taken, 0 if is_free else taken.due) else None
 
 
 class Reservation(_Reservation):
     """Sets an amount aside inside a `with` block. Without `used`, the block costs the amount, unless it raises."""
 
+    def __init__(self, meter: Callable[[], Meter], amount: int, block: ContextManager[None]) -> None:
+        """Call `Seat.reserve` instead."""
+        super().__init__(meter, amount)
+        self._block = block
+
     def __enter__(self) -> Reservation:
         """Reserve the amount, or raise an error such as `MeterLimitReached`."""
-        meter = self._meter()
-        self._open = meter, meter.take(self._amount)
+        self._check_closed()
+        self._block.__enter__()
+        try:
+            meter = self._find()
+            self._open = meter, meter.take(self._amount)
+        except BaseException:
+            self._block.__exit__(None, None, None)
+            raise
         return self
 
     def __exit__(
         self, kind: Optional[Type[BaseException]], error: Optional[BaseException], trace: Optional[TracebackType]
     ) -> None:
         """Settle the reservation."""
-        meter = self._leave(has_failed=kind is not None)
+        if self._open is not None:
+            self._block.__exit__(None, None, None)
+        meter = self._leave(kind)
         if meter is not None:
             meter.flush()
 
@@ -82,21 +97,32 @@ class Reservation(_Reservation):
 class AsyncReservation(_Reservation):
     """A `Reservation` for `async with`. Waits for servers and for the disk happen on another thread."""
 
+    def __init__(self, meter: Callable[[], Meter], amount: int, block: AsyncContextManager[None]) -> None:
+        """Call `AsyncSeat.reserve` instead."""
+        super().__init__(meter, amount)
+        self._block = block
+
     async def __aenter__(self) -> AsyncReservation:
         """Reserve the amount, or raise an error. A cancelled wait counts nothing."""
+        self._check_closed()
+        await self._block.__aenter__()
+        try:
+            meter = self._find()
+            self._open = meter, meter.take_at_once(self._amount) or await self._take(meter)
+        except BaseException:
+            await self._block.__aexit__(None, None, None)
+            raise
+        return self
+
+    async def _take(self, meter: Meter) -> Taken:
         import asyncio
 
-        meter = self._meter()
-        taken = meter.take_at_once(self._amount)
-        if taken is None:
-            waiting = asyncio.get_running_loop().run_in_executor(None, meter.take, self._amount)
-            try:
-                taken = await asyncio.shield(waiting)
-            except asyncio.CancelledError:
-                waiting.add_done_callback(lambda done: done.exception() or meter.settle(done.result(), 0))
-                raise
-        self._open = meter, taken
-        return self
+        waiting = asyncio.get_running_loop().run_in_executor(None, meter.take, self._amount)
+        try:
+            return await asyncio.shield(waiting)
+        except asyncio.CancelledError:
+            waiting.add_done_callback(lambda done: done.exception() or meter.settle(done.result(), 0))
+            raise
 
     async def __aexit__(
         self, kind: Optional[Type[BaseException]], error: Optional[BaseException], trace: Optional[TracebackType]
@@ -104,6 +130,8 @@ class AsyncReservation(_Reservation):
         """Settle the reservation."""
         import asyncio
 
-        meter = self._leave(has_failed=kind is not None)
+        if self._open is not None:
+            await self._block.__aexit__(None, None, None)
+        meter = self._leave(kind)
         if meter is not None:
             await asyncio.to_thread(meter.flush)

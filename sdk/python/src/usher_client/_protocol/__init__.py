@@ -36,6 +36,7 @@ from .._messages import (
     HeldLoan,
     Kept,
     Kind,
+    LeaveSession,
     Missed,
     Outcome,
     Queued,
@@ -50,10 +51,20 @@ __all__ = ["PASS_OVER_SECONDS", "SAVE_SECONDS", "UNSAVED_SECONDS", "Pace", "Prot
 
 # This long before a loan ends, the client asks for an ordinary seat, so that a connected application keeps running.
 HANDOVER_SECONDS = 30.0
+# A seat pauses only with a token that it has got within this time.
+FRESH_SECONDS = 5.0
 
 
 class Protocol(Answers):
-    """One seat's state machine. Only `standing` may be used from other threads."""
+    """One seat's state machine. Only `standing` and `shown` may be used from other threads."""
+
+    @property
+    def shown(self) -> Standing:
+        """What the application sees. A paused seat stays so until its acquire has succeeded."""
+        standing, paused = self.standing, self._paused
+        if paused is None or standing.phase is not Phase.STARTING:
+            return standing
+        return replace(paused, position=standing.position)
 
     def follow(self, url: int) -> None:
         """Learn the seat's current server, which other calls change too. It precedes `start`, `woke` and `release`."""
@@ -69,7 +80,8 @@ class Protocol(Answers):
         self._begun, self._waiting = now.boot, None
         self._use_new_request_id()
         has_loan = kept.loan is not None and kept.loan.seconds_left(now) > 0
-        return [*self._settle(now), self._count(kept.loan, now) if kept.loan and has_loan else self._send(now)]
+        announce = [] if self._paused else self._settle(now)
+        return [*announce, self._count(kept.loan, now) if kept.loan and has_loan else self._send(now)]
 
     def loan_checked(self, loan: HeldLoan, now: Reading, latest: Optional[HeldLoan], *, is_held: bool) -> List[Action]:
         """The loan files were read again, because other processes can extend or return loans.
@@ -89,7 +101,7 @@ class Protocol(Answers):
         starting = self.standing.phase is Phase.STARTING
         if is_held and (starting or loan.seconds_left(now) > HANDOVER_SECONDS):
             self._loan, self._kept = loan, Kept()
-            self.standing = Standing(Phase.HOLDING, loan.allowance, loan.high_water_mark)
+            self._hold(Standing(Phase.HOLDING, loan.allowance, loan.high_water_mark))
             return [*([Started()] if starting else []), *self._settle(now)]
         self._loan = None
         if starting:
@@ -129,10 +141,50 @@ class Protocol(Answers):
             actions += self._save(now)
         return actions
 
-    def hurry(self, now: Reading) -> None:
-        """The application asks for the license's current terms, so make the next call due now."""
+    def hurry(self, now: Reading, loan: Optional[HeldLoan] = None) -> List[Action]:
+        """The application wants a seat with the license's current terms now. `loan` is the machine's latest one."""
+        loan = loan if loan is not None and loan.seconds_left(now) > HANDOVER_SECONDS else None
+        if self.standing.phase is Phase.PAUSED:
+            token = self.standing if self._resumes_offline else Standing()
+            return self.start(now, Kept(token.allowance, token.high_water_mark, self._kept.leftover, loan))
+        if self.standing.phase is Phase.HOLDING and loan is not None:
+            self._due = None
+            return [*self._leave_session(), self._count(self._loan or loan, now)]
         if self.standing.phase is Phase.HOLDING and self._due is not None:
             self._due = now.boot
+        return self.woke(now)
+
+    @property
+    def idle_seconds(self) -> Optional[int]:
+        """After how long without work the seat pauses; None unless it has a session whose server answers."""
+        seat = self.standing
+        if seat.phase is not Phase.HOLDING or seat.allowance is None or seat.failing or self._session is None:
+            return None
+        return seat.allowance.claims.idl
+
+    def is_ready_to_pause(self, now: Reading) -> bool:
+        """Return False if a heartbeat must come first, so that the grace counts from the pause.
+
+        After a sleep, the session has ended anyway, and a heartbeat would take a seat that nobody needs.
+        """
+        return now.boot - self._saved < FRESH_SECONDS or self.standing.life_left(now) <= 0
+
+    def pause(self, now: Reading) -> List[Action]:
+        """The application has been idle for `idle_seconds`."""
+        leave, allowance = self._leave_session(), self.standing.allowance
+        self._resumes_offline = allowance is not None and allowance.claims.iof
+        self.standing = self._paused = replace(self.standing, phase=Phase.PAUSED, error=None)
+        self._due = None
+        return [*self._settle(now), *leave]
+
+    def _leave_session(self) -> List[Action]:
+        """The next acquire names the session in `replaces`, in case its release is missed."""
+        session, allowance = self._session, self.standing.allowance
+        if session is None or allowance is None:
+            return []
+        self._session, self._kept = None, Kept(leftover=session)
+        self._use_new_request_id()
+        return [LeaveSession(self._give_back(self._rounds.url, session).call, allowance.starts_offline)]
 
     def _ended_early(self, now: Reading) -> bool:
         """Return whether the token ended before its heartbeat was due, because the wall clock was set forward."""
@@ -143,6 +195,7 @@ class Protocol(Answers):
     def release(self, now: Reading, budget: float) -> List[Action]:
         """The application releases the seat and waits up to `budget` seconds."""
         phase, self._loan = self.standing.phase, None
+        was_paused, self._paused = self._paused is not None, None
         session = self._session or (self._kept.leftover if phase is Phase.HOLDING else None)
         if self._waiting is not None:
             session, self._waiting = self._waiting.ticket, None
@@ -150,7 +203,8 @@ class Protocol(Answers):
         self.standing = Standing(Phase.RELEASING, error=self.standing.error)
         forget: List[Action] = [Forget()] if self._leaving is None else []
         # While starting, the file's token belongs to an earlier run. Cancelling the acquire does not release it.
-        actions = [] if phase is Phase.STARTING else forget + self._settle(now)
+        forget = [] if phase is Phase.STARTING or was_paused else forget
+        actions = forget + ([] if phase is Phase.STARTING and not was_paused else self._settle(now))
         if phase is Phase.OVER or session is None:
             return actions + self._leave(is_answered=False) + self._idle(Ending.CONFIRMED)
         self._session = session

@@ -45,7 +45,7 @@ class Answers(Queueing):
         begun = self._first_unknown if call.kind is Kind.ACQUIRE and self._first_unknown else sent
         high_water_mark = HighWaterMark(float(allowance.claims.iat), begun).advanced(now)
         starting = self.standing.phase is Phase.STARTING
-        self.standing = Standing(Phase.HOLDING, allowance, high_water_mark, answered_at=now.wall)
+        self._hold(Standing(Phase.HOLDING, allowance, high_water_mark, answered_at=now.wall))
         self._session, self._waiting = allowance.session_id, None
         self._kept, self._is_discarded = Kept(), False
         self._rounds.granted(granted.leader)
@@ -103,7 +103,7 @@ class Answers(Queueing):
         """After a refusal, delete a token that allows an offline start. Otherwise going offline would bypass the
         refusal.
         """
-        token = self._last_token()
+        token, self._resumes_offline = self._last_token(), False
         if self._is_discarded or token.allowance is None or not token.allowance.starts_offline:
             return []
         self._is_discarded = True
@@ -154,7 +154,9 @@ class Answers(Queueing):
         usable = cached.state(now).entitled
         wait = self._next_round(now, START_CEILING_SECONDS)
         if usable:
-            self.standing = cached
+            # A pause has deleted this token from the disk, where it would allow an offline start.
+            self._is_discarded |= bool(self._paused and cached.allowance and not cached.allowance.starts_offline)
+            self._hold(cached)
             self._advance(now)
             self._due = now.boot + wait
             return [*self._save(now), Started(), *self._settle(now)]

@@ -82,6 +82,9 @@ class Steps:
         self._begun = 0.0
         self._waiting: Optional[Waiting] = None
         self._saved = 0.0
+        # From a pause until an acquire succeeds: the paused seat, and whether its token may still be used offline.
+        self._paused: Optional[Standing] = None
+        self._resumes_offline = False
 
     def _send(self, now: Reading) -> Send:
         self._due = None
@@ -101,7 +104,8 @@ class Steps:
         if is_old and not (waiting and waiting.has_place):
             self._use_new_request_id()
         may_wait = self._pace.wait > 0 and self.standing.phase is Phase.STARTING
-        return Send(replace(call, request_id=self._request_id, replaces=self._kept.leftover, may_wait=may_wait))
+        call = replace(call, request_id=self._request_id, replaces=self._kept.leftover)
+        return Send(replace(call, may_wait=may_wait, resumes=self._paused is not None))
 
     def _attempt_seconds(self, now: Reading) -> float:
         """Return the timeout of one attempt. It leaves time for other servers and for retries."""
@@ -156,9 +160,12 @@ class Steps:
         if state is previous and cause == self._cause:
             return []
         self._announced, self._cause = state, cause
-        reason = None if state in (State.ACTIVE, State.IDLE) else seat.reason
+        reason = None if state in (State.ACTIVE, State.IDLE, State.PAUSED) else seat.reason
         announce: List[Action] = [Announce(StateChange(previous, state, reason))]
         return announce + (self._save(now) if state is State.GRACE and previous is not state else [])
+
+    def _hold(self, standing: Standing) -> None:
+        self.standing, self._paused = standing, None
 
     def _over(self, now: Reading, error: UsherError) -> List[Action]:
         self.standing = replace(self.standing, phase=Phase.OVER, error=error)
@@ -167,7 +174,7 @@ class Steps:
 
     def _fail(self, error: UsherError) -> List[Action]:
         error = naming_loan(error, self._kept)
-        self.standing = Standing(error=error)
+        self.standing = self._paused or Standing(error=error)
         self._due = self._waiting = None
         return [Failed(error)]
 

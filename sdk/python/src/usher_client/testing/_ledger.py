@@ -50,12 +50,20 @@ class Plan:
     """The use that is charged to a request without `use`. If None, such a request is refused."""
     has_queue: bool = True
     offline_start: bool = False
+    idle_seconds: Optional[int] = None
+    """The time without work after which an application pauses."""
     meters: Mapping[str, Optional[int]] = field(default_factory=dict)
     """The allowance of each meter. None means unlimited."""
     offline_amounts: Mapping[str, int] = field(default_factory=dict)
     """How much of each meter a process may hold for offline use."""
     meters_reset_at: Optional[float] = None
     """The reset that balances and refusals name. The fake resets nothing."""
+
+    @property
+    def idle_claims(self) -> Dict[str, Any]:
+        """The claims `idl` and `iof`, if applications pause."""
+        is_uncounted = self.offline == "lenient" and not self.units and self.grace_seconds > 0
+        return {"idl": self.idle_seconds, **({"iof": True} if is_uncounted else {})} if self.idle_seconds else {}
 
     @property
     def meter_claims(self) -> Dict[str, Any]:

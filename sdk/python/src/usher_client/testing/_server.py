@@ -81,6 +81,7 @@ class FakeUsher:
         units: Optional[Mapping[str, int]] = None,
         offline_start: bool = False,
         meters: Optional[Mapping[str, Optional[int]]] = None,
+        idle_seconds: Optional[int] = None,
     ) -> None:
         """Create keys and listen. `certificate` overrides claims of the cluster's certificate.
 
@@ -95,6 +96,7 @@ class FakeUsher:
         self.plan.seat = seat
         self.plan.units = dict(units or {})
         self.plan.offline_start = offline_start
+        self.plan.idle_seconds = idle_seconds
         self.plan.meters = dict(meters or {})
         self.license_key = LICENSE_KEY
         self.trial_key = TRIAL_KEY

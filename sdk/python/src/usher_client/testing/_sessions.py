@@ -88,7 +88,7 @@ class Sessions:
         gex = exp if plan.offline == STRICT else max(iat + plan.grace_seconds, exp)
         is_large = len(json.dumps(dict(plan.entitlements))) > OLD_TOKEN_ENTITLEMENT_BYTES
         is_token_2 = bool(plan.late_seconds or plan.updates_until or is_large or session.units or plan.offline_start)
-        is_token_2 |= bool(plan.meter_claims)
+        is_token_2 |= bool(plan.meter_claims or plan.idle_claims)
         token = self._vendor.token(
             {
                 "aud": plan.product,
@@ -106,6 +106,7 @@ class Sessions:
                 "ent": dict(plan.entitlements),
                 **(dates(plan.license_expires_at, plan.updates_until) if is_token_2 else {}),
                 **plan.meter_claims,
+                **plan.idle_claims,
                 **({"ost": True} if plan.offline_start else {}),
                 **({"use": dict(session.use)} if session.use else {}),
                 **({"sum": True} if set(session.units) - set(plan.largest) else {}),

@@ -37,7 +37,7 @@ public final class Balance {
     return balance.get("left").integer();
   }
 
-  /** What all processes have set aside, for reservations and for offline use. */
+  /** What other processes and open reservations have set aside. It is not a part of what is left. */
   public long held() {
     return balance.get("held").integer().orElse(0);
   }

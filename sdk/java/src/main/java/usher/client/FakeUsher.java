@@ -107,6 +107,11 @@ public final class FakeUsher implements AutoCloseable {
     control("updates_until", end.getEpochSecond());
   }
 
+  /** Sets the plan's idle time. It takes effect with the server's next answer. */
+  public void setIdle(Duration time) {
+    control("idle", Bridge.seconds(time));
+  }
+
   /** Sets whether the server is reachable. An unreachable server closes every connection without an answer. */
   public void setReachable(boolean isReachable) {
     control("reachable", isReachable);

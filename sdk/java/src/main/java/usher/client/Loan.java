@@ -1,6 +1,7 @@
 package usher.client;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** A borrowed seat, or the permit of a machine that was activated without a network. */
@@ -29,5 +30,10 @@ public final class Loan {
   /** When the loan or permit ends. An endless permit has no end. */
   public Optional<Instant> until() {
     return loan.get("until").time();
+  }
+
+  /** After {@link Seat#borrow}: the meters that will fail during the loan. */
+  public List<String> unavailableMeters() {
+    return loan.get("unavailable_meters").items(Json::toString);
   }
 }

@@ -20,7 +20,16 @@ public final class Reservation implements AutoCloseable {
     Bridge.call("used", "handle", handle, "cost", cost);
   }
 
-  /** Gives the amount back, unless the reservation has ended. */
+  /**
+   * States the running total of a stream, and keeps the reservation open.
+   *
+   * @throws UsherException if the total is below an earlier one, or the reservation has ended
+   */
+  public void soFar(long total) throws UsherException {
+    Bridge.call("so_far", "handle", handle, "total", total);
+  }
+
+  /** Counts the last running total and gives the rest back, unless the reservation has ended. */
   @Override
   public void close() {
     Bridge.callUnchecked("free", "handle", handle);

@@ -56,9 +56,31 @@ public final class Seat implements AutoCloseable {
     listeners.remove(listener);
   }
 
-  /** Throws {@link UsherException.SeatLost} unless the licensed work may continue. */
+  /**
+   * Throws {@link UsherException.SeatLost} unless the licensed work may continue. If the seat ran out while the
+   * computer slept, this asks the server once, for up to five seconds.
+   */
   public void check() throws UsherException {
     Bridge.call("check", "handle", handle);
+  }
+
+  /**
+   * Marks work until the result is closed. Between such blocks, the seat is released after the plan's idle time. If
+   * it is paused, this takes a seat again. Otherwise it makes no call.
+   *
+   * @throws UsherException if there is no seat, so that the work must not begin
+   */
+  public Working working() throws UsherException, InterruptedException {
+    Json opened = Bridge.call("work_at_once", "handle", handle);
+    return new Working(opened.value() != null ? opened : Bridge.callInterruptibly("work", "handle", handle));
+  }
+
+  /**
+   * Borrows the seat for 1 to 365 days, so that the application runs without a network. The license's rules must allow
+   * that. After an error, the seat is as it was.
+   */
+  public Loan borrow(int days) throws UsherException {
+    return new Loan(Bridge.call("borrow", "handle", handle, "days", days));
   }
 
   /**
@@ -122,6 +144,11 @@ public final class Seat implements AutoCloseable {
   public Map<String, Long> units() {
     Map<String, Object> held = read("units").members();
     return held.keySet().stream().collect(Collectors.toUnmodifiableMap(unit -> unit, unit -> (Long) held.get(unit)));
+  }
+
+  /** The names of the license's meters, without a call. */
+  public List<String> meters() {
+    return read("meters").items(Json::toString);
   }
 
   /**

@@ -13,7 +13,9 @@ public enum State {
   /** The offline grace is running. */
   GRACE,
   /** The seat is lost. */
-  LOST;
+  LOST,
+  /** The seat was released while idle. Only for programs that call {@link Seat#working}. */
+  PAUSED;
 
   static State of(Json name) {
     return valueOf(name.text().orElse("idle").toUpperCase(Locale.ROOT));

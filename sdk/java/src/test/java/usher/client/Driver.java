@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +30,7 @@ import java.util.regex.Pattern;
 /** The driver for the conformance cases. sdk/spec/README.md describes the commands. */
 final class Driver {
   private final SeatBuilder builder = Seat.builder();
+  private final Deque<Working> blocks = new ArrayDeque<>();
   private BlockingQueue<StateChange> changes;
   private BlockingQueue<Integer> positions;
   private CompletableFuture<Seat> acquiring;
@@ -66,6 +69,18 @@ final class Driver {
         return true;
       case "refresh":
         seat.refresh();
+        return true;
+      case "check":
+        seat.check();
+        return true;
+      case "work":
+        blocks.push(seat.working());
+        return true;
+      case "rest":
+        blocks.pop().close();
+        return true;
+      case "so-far":
+        reservation.soFar(amount(words[1]));
         return true;
       case "spend":
         seat.spend(words[1], amount(words[2]));
@@ -116,6 +131,9 @@ final class Driver {
         return of("machines", builder.machines());
       case "deactivate":
         return of("deactivated", seat != null && seat.state().isEntitled() ? seat.deactivate() : builder.deactivate());
+      case "borrow":
+        Loan loan = seat.borrow(Integer.parseInt(words[1]));
+        return of("session", loan.session(), "unavailable_meters", loan.unavailableMeters());
       case "borrow-request":
         return of("request", builder.borrowing().request());
       case "borrow-import":
@@ -252,10 +270,10 @@ final class Driver {
     } else if (value instanceof Seat) {
       Seat one = (Seat) value;
       return of("state", one.state(), "reason", one.reason(), "entitlements", one.entitlements(), "units", one.units(),
-          "warnings", one.warnings(), "session", one.session(), "hardware_id", one.hardwareId(), "last_contact",
-          one.lastContact(), "license", one.license(), "activation", one.activation(), "trial", one.isTrial(),
-          "days_left", one.daysLeft(), "overdue", one.isOverdue(), "updates_until", one.updatesUntil(), "offline_until",
-          one.offlineUntil(), "renewal_url", one.renewalUrl().map(String::valueOf), "clock_set_back",
+          "meters", one.meters(), "warnings", one.warnings(), "session", one.session(), "hardware_id", one.hardwareId(),
+          "last_contact", one.lastContact(), "license", one.license(), "activation", one.activation(), "trial",
+          one.isTrial(), "days_left", one.daysLeft(), "overdue", one.isOverdue(), "updates_until", one.updatesUntil(),
+          "offline_until", one.offlineUntil(), "renewal_url", one.renewalUrl().map(String::valueOf), "clock_set_back",
           one.isClockSetBack());
     }
     return value;

@@ -1,0 +1,77 @@
+"""`seat.borrow()`: turns the running session into a loan. See sdk/spec/idle.md."""
+
+from __future__ import annotations
+
+import contextlib
+from dataclasses import replace
+from typing import List
+
+from ._allowance import BORROWED, Allowance
+from ._clock import Clock
+from ._engine import Engine, new_request_id
+from ._errors import ConfigurationError, UsherError, most_telling
+from ._loans import NO_DIRECTORY, Loan, Loans
+from ._messages import Call, Denied, Granted, Kind, Missed
+from ._protocol import PASS_OVER_SECONDS
+from ._settings import Settings
+
+DAYS_MAX = 365
+_MAYBE_LENT = "The server may have lent the seat already: borrow again to get that loan."
+
+
+def checked_days(days: object) -> int:
+    """Return the length of a loan."""
+    if isinstance(days, bool) or not isinstance(days, int) or not 1 <= days <= DAYS_MAX:
+        raise ConfigurationError(f"days must be a whole number from 1 to {DAYS_MAX}.")
+    return days
+
+
+def borrow(engine: Engine, settings: Settings, clock: Clock, days: int) -> Loan:
+    """Get and store a loan, and let the seat continue on it."""
+    if settings.state_dir is None:
+        raise ConfigurationError(NO_DIRECTORY)
+    borrowing = Loans(settings.scope, settings.license, settings.machine, settings.verifier, settings.state_dir, clock)
+    request = borrowing.request()
+    _take_offline_amounts(engine)
+    allowance = _ask(engine, settings, request, days)
+    stored = borrowing._store(allowance)
+    loan = borrowing.current() or stored
+    engine.use_loans(borrowing._files)
+    engine.refresh()
+    failing = [name for name in allowance.display.meters or () if not _can_spend(engine, name)]
+    return replace(loan, unavailable_meters=tuple(failing))
+
+
+def _take_offline_amounts(engine: Engine) -> None:
+    engine.prepare_meters(again=True)
+    allowance = engine.standing.allowance
+    for name in (allowance and allowance.display.meters) or ():
+        engine.meters.named(name).report_for_loan()
+
+
+def _can_spend(engine: Engine, name: str) -> bool:
+    try:
+        return engine.meters.named(name).balance().left != 0
+    except UsherError:
+        return False
+
+
+def _ask(engine: Engine, settings: Settings, request: str, days: int) -> Allowance:
+    """Ask each server once. The request is stored, so a repetition gets the same loan."""
+    running = engine.standing.allowance
+    missed: List[Missed] = []
+    replaces = None if running is None or running.session_id == BORROWED else running.session_id
+    with contextlib.closing(engine.own_exchange(settings.transport())) as exchange:
+        for server, timeout in exchange.choice.round(settings.timeout, PASS_OVER_SECONDS):
+            call = Call(Kind.ACQUIRE, server, timeout, new_request_id(), replaces=replaces)
+            outcome = exchange.borrow(call, request, days)
+            if isinstance(outcome, Granted):
+                return outcome.allowance
+            if isinstance(outcome, Denied):
+                raise outcome.error
+            if isinstance(outcome, Missed):
+                missed.append(outcome)
+    error = most_telling([attempt.error for attempt in missed], missed[-1].error)
+    if any(attempt.maybe_sent for attempt in missed):
+        error._add(_MAYBE_LENT)
+    raise error

@@ -1,0 +1,118 @@
+//! Turns the running session into a loan. `sdk/spec/idle.md` has the rules.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use crate::allowance::{Allowance, BORROWED};
+use crate::borrowing::Loan;
+use crate::digest::{hex, random};
+use crate::error::Error;
+use crate::exchange::{Exchange, Reply, RequestIds};
+use crate::identity::Identity;
+use crate::net::attempt_timeout;
+use crate::protocol::{Call, Outcome, Request};
+use crate::seat::Seat;
+use crate::settings::Settings;
+use crate::user_token::UserToken;
+
+const DAYS_MAX: u32 = 365;
+const MAYBE_LENT: &str = "The server may have lent the seat already: borrow again to get that loan.";
+
+impl Seat {
+    /// Borrows the seat for some days, so that the application runs without a network. The license's rules must allow
+    /// that. After an error, the seat is as it was.
+    pub fn borrow(&self, days: u32) -> Result<Loan, Error> {
+        if !(1..=DAYS_MAX).contains(&days) {
+            return Err(Error::configuration(format!(
+                "days must be a whole number from 1 to {DAYS_MAX}."
+            )));
+        }
+        let (_working, shared) = (self.block(false)?, self.shared().ok_or_else(Error::no_seat)?);
+        let borrowing = self.options.borrowing()?;
+        let wanted = (borrowing.request()?, days);
+        self.take_offline_amounts();
+        let instance = shared.file().instance.clone();
+        let allowance = (self.options)
+            .with_settings(|settings| self.ask_for_loan(settings, &borrowing.identity, &instance, wanted))?;
+        let meters = allowance.signed.display.meters.clone().into_keys();
+        let stored = borrowing
+            .store(allowance)
+            .map_err(|error| self.prefix.in_error(error))?;
+        let mut loan = borrowing.current()?.unwrap_or(stored);
+        shared.ask(Duration::MAX);
+        let can_spend = |name: &String| self.meter(name).is_ok_and(|balance| balance.left != Some(0));
+        loan.unavailable_meters = meters.filter(|name| !can_spend(name)).collect();
+        Ok(loan)
+    }
+
+    fn take_offline_amounts(&self) {
+        self.meters.stop_holding_ahead();
+        self.meters.refill();
+        for name in self.meter_names() {
+            let _ = self.meter(&name);
+        }
+    }
+
+    /// Asks each server once. The request is stored, so a repetition gets the same loan.
+    fn ask_for_loan(
+        &self,
+        settings: &Settings,
+        identity: &Identity,
+        instance: &str,
+        wanted: (String, u32),
+    ) -> Result<Allowance, Error> {
+        let mut transport = settings.transport()?;
+        transport.hardware_hash.clone_from(&identity.machine.hardware_hash);
+        let (first, servers) = (transport.current(), transport.servers.len());
+        let timeout = Duration::try_from_secs_f64(settings.pace(servers)?.timeout).unwrap_or(Duration::MAX);
+        let mut exchange = Exchange {
+            license_key: identity.license.key.clone(),
+            user_token: UserToken::find(settings, &transport.servers)?,
+            facts: settings.facts(instance),
+            headers: settings.acquire_headers(&identity.machine)?,
+            named: settings.options.named.clone(),
+            verifier: identity.verifier.clone(),
+            clock: settings.clock(),
+            stuck: BTreeSet::new(),
+            ids: RequestIds::default(),
+            loan: Some(wanted),
+            transport,
+        };
+        let session = self
+            .standing()
+            .token
+            .map(|token| token.allowance.signed.session_id.clone());
+        let (request_id, mut missed) = (format!("req_{}", hex(&random::<16>())), Vec::new());
+        let mut maybe_sent = false;
+        for asked in 1..=servers {
+            let call = Call {
+                request: Request::Acquire {
+                    request_id: request_id.clone(),
+                    replaces: session.clone().filter(|id| id != BORROWED),
+                    may_wait: false,
+                    resumes: false,
+                },
+                url: (first + asked - 1) % servers,
+                timeout: attempt_timeout(timeout, asked < servers).as_secs_f64(),
+            };
+            match exchange.make(&call, &|_| true) {
+                Reply::Session(Outcome::Granted { allowance, .. }) => return Ok(*allowance),
+                Reply::Session(Outcome::Denied(refusal)) => return Err(refusal),
+                Reply::Session(Outcome::Missed(attempt)) => {
+                    maybe_sent |= attempt.maybe_sent;
+                    missed.push(attempt.error);
+                }
+                Reply::Session(Outcome::Queued(_) | Outcome::Done) | Reply::Permit(_) => {}
+            }
+        }
+        let last = missed
+            .pop()
+            .unwrap_or_else(|| Error::connection("The answer is not a loan."));
+        let error = last.most_telling(&missed);
+        Err(if maybe_sent {
+            error.followed_by(MAYBE_LENT)
+        } else {
+            error
+        })
+    }
+}

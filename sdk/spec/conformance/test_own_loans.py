@@ -1,0 +1,94 @@
+"""Users who borrow their running seat, from a real cluster."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from usher_kit import Json, until
+
+from .machine import DAY, Machine
+from .metering import booked
+from .program import Sdk
+from .vendor import Vendor
+
+
+def sell(vendor: Vendor, machine: Machine, *terms: str, self_borrow: int = 1) -> Json:
+    sold = vendor.sell(machine, "--entitlement", "usher.borrow_days=7", *terms)
+    if self_borrow:
+        vendor.cluster.command("license", "rules", "self-borrow", sold["id"], self_borrow)
+    return sold
+
+
+def sessions(vendor: Vendor, sold: Json) -> list[str]:
+    return [one["session"] for one in vendor.cluster.must("GET", f"/sessions?license={sold['id']}")["items"]]
+
+
+@pytest.mark.bindings
+def test_the_only_seat_becomes_a_loan_that_starts_offline(
+    sdk: Sdk, machine: Machine, vendor: Vendor, closed: str
+) -> None:
+    meters = ("--meter", "pages=500/month,offline=100", "--meter", "images=10/month")
+    sold = sell(vendor, machine, *meters)
+    program = machine.run(sdk).acquire()
+    program.do("reserve", "images", 8)
+    program.do("used", 2)
+    loan = program.do("borrow", 7)
+    assert booked(vendor, sold, "images") == (2, 0)
+    (hold,) = (it for it in vendor.cluster.must("GET", f"/licenses/{sold['id']}/holds")["items"] if it["held"])
+    assert datetime.fromisoformat(hold["charged_at"]) > datetime.now(UTC) + timedelta(days=13)
+    assert (loan["unavailable_meters"], program.seat["session"]) == (["images"], loan["session"])
+    until(lambda: sessions(vendor, sold) == [loan["session"]], "the end of the first session")
+    program.do("spend", "pages", 60)
+    program.release()
+    machine.reboot(2 * DAY)
+    away = machine.run_offline(sdk, url=f"http://{closed}").acquire()
+    assert (away.state(), away.seat["session"]) == ("active", loan["session"])
+    assert away.seat["meters"] == ["images", "pages"]
+    away.do("spend", "pages", 40)
+
+
+@pytest.mark.bindings
+def test_a_refused_loan_says_who_can_allow_it_and_changes_nothing(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    sold = sell(vendor, machine, self_borrow=0)
+    program = machine.run(sdk).acquire()
+    session = program.seat["session"]
+    refusal = program.error("borrow", 3)
+    assert (refusal["code"], "administrator" in refusal["user_message"]) == ("LOAN_REFUSED", True)
+    assert [program.error("borrow", days)["code"] for days in (0, 366)] == 2 * ["CONFIGURATION"]
+    program.do("refresh")
+    assert (program.state(), program.seat["session"], sessions(vendor, sold)) == ("active", session, [session])
+    assert program.do("borrow-current") == {"session": None}
+
+
+def test_borrowing_again_extends_the_loan(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    sell(vendor, machine)
+    program = machine.run(sdk).acquire()
+    program.do("borrow", 1)
+    assert "7 days" in program.error("borrow", 8)["message"]
+    longer = program.do("borrow", 7)["session"]
+    assert program.do("borrow", 2)["session"] == longer
+    machine.advance(6 * DAY)
+    assert program.state() == "active"
+
+
+def test_a_later_process_extends_the_loan_on_a_plan_that_counts_processes(
+    sdk: Sdk, machine: Machine, vendor: Vendor
+) -> None:
+    sell(vendor, machine, "--holder", "fingerprint-and-instance")
+    machine.run(sdk, instance="monday").acquire().do("borrow", 1)
+    machine.run(sdk, instance="tuesday").acquire().do("borrow", 2)
+
+
+def test_a_returned_loan_counts_until_its_date_except_for_its_computer(
+    sdk: Sdk, machine: Machine, vendor: Vendor
+) -> None:
+    sell(vendor, machine, "--seats", "5")
+    program = machine.run(sdk).acquire()
+    program.do("borrow", 3)
+    program.release()
+    (code,) = program.do("borrow-return")["codes"]
+    assert program.do("borrow-send", code)["returned"]
+    other = machine.run(sdk, hardware_id="another-machine", state_dir=machine.folder / "other").acquire()
+    assert other.error("borrow", 3)["code"] == "LOAN_REFUSED"
+    program.acquire().do("borrow", 3)
