@@ -65,3 +65,24 @@ def test_a_team_admin_borrows_and_returns_a_seat_and_only_the_vendor_writes_one_
     vendor.check_accessibility()
     vendor.confirm("Write off")
     vendor.text("0 of 1 seat", exact=True).wait_for()
+
+
+def test_a_team_admin_lets_users_borrow_and_sees_who_has(server, open_tab):
+    tab = open_tab()
+    license = server.sell("Atlas", "Mapmakers Ltd", seats=2, entitlements={"usher.borrow_days": 7})
+    server.person("mo@mapmakers.example", "Mo", "member-admin", license["customer"]["id"])
+    tab.open_as(f"{server.url}/portal/licenses/{license['id']}", "mo@mapmakers.example")
+
+    tab.main.get_by_role("button", name="Settings", exact=True).click()
+    tab.fill("Seats that users may borrow themselves", "1")
+    tab.fill("Idle apps keep their seat for at least", "120")
+    tab.check_accessibility()
+    tab.confirm("Save")
+    tab.sees("Users may borrow 1 of the seats themselves", "The idle time has no effect")
+    rules = server.must("GET", f"/licenses/{license['id']}/rules")
+    assert (rules["self_borrow"], rules["idle_seconds"]) == (1, 7_200)
+
+    taken = Laptop(server, license["license_key"]).borrow("take", "--days", 2, "--url", server.url)
+    assert "has a seat of atlas until" in taken
+    tab.page.reload()
+    tab.page.get_by_role("cell", name="Its user").wait_for()

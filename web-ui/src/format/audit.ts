@@ -42,6 +42,8 @@ export function recordText(record: Record): string {
   switch (record.event) {
     case 'granted':
       return 'Seat taken';
+    case 'resumed':
+      return 'Paused app took a seat again';
     case 'activated':
       return 'Computer activated';
     case 'deactivated':

@@ -72,6 +72,7 @@ export const PLAN_SETTINGS: { [field: string]: Setting } = {
   grace_seconds: { label: 'App may run offline for', input: 'grace_hours' },
   ghosts_max: { label: 'Limit of offline apps', absent: 'any number, or one for each reserved seat' },
   offline_start: { label: 'App can start offline' },
+  idle_seconds: { label: 'Idle app gives its seat back after', absent: 'never', input: 'idle_minutes' },
   entitlements: { label: 'Entitlements' },
   units: { label: 'Units' },
   counted_features: { label: 'Counted features' },

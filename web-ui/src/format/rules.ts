@@ -1,6 +1,7 @@
 // The rules of a license in words.
-import type { Rule, RuleMatch } from '../api/sharing';
+import type { Rule, RuleMatch, Rules } from '../api/sharing';
 import { quantity } from './refusal';
+import { durationText } from './time';
 
 export const EFFECTS: { [effect in Rule['effect']]: { name: string; about: string } } = {
   reserve: { name: 'Reserve', about: 'Nobody else can use this much, even while it is idle.' },
@@ -59,3 +60,14 @@ export function matchLines(match: RuleMatch): string[] {
 /** The rules with the one at `from` moved to `to`. */
 export const moved = (rules: Rule[], from: number, to: number) =>
   rules.toSpliced(from, 1).toSpliced(to, 0, ...rules.slice(from, from + 1));
+
+/** What the rules say about idle apps and users' loans. Each sentence begins with a space. */
+export function seatRulesText({
+  idle_seconds,
+  never_pause,
+  self_borrow,
+}: Pick<Rules, 'idle_seconds' | 'never_pause' | 'self_borrow'>) {
+  const idle = idle_seconds ? ` Idle apps keep their seat for at least ${durationText(idle_seconds)}.` : '';
+  const loans = self_borrow ? ` Users may borrow ${self_borrow} of the seats themselves.` : '';
+  return (never_pause ? ' Idle apps keep their seat.' : idle) + loans;
+}

@@ -117,6 +117,7 @@ export function addMonths(date: string, months: number): string {
   return new Date(Date.UTC(year, month - 1 + months, Math.min(dayOfMonth, last))).toISOString().slice(0, 10);
 }
 
+export const MINUTE = 60;
 export const HOUR = 3600;
 export const DAY = 86_400;
 

@@ -239,7 +239,7 @@ function IdleSeats({ license, asked }: { license: string; asked: StatisticParame
   const idle = useQuery(statisticQuery<Idle>(license, 'idle', asked));
   return (
     <QueryResult query={idle}>
-      {({ capacity, max, p95, mean, idle_at_max, idle_at_p95, full_share }) => {
+      {({ capacity, max, p95, mean, idle_at_max, idle_at_p95, full_share, paused_seat_hours }) => {
         if (max == null || p95 == null || mean == null || idle_at_max == null || full_share == null) {
           return <EmptyState title="No data for this period">Choose a later one.</EmptyState>;
         }
@@ -252,7 +252,10 @@ function IdleSeats({ license, asked }: { license: string; asked: StatisticParame
           ['Never needed', idle_at_max, `of ${quantity(capacity, 'seat')}`],
           ['All seats in use', percent.format(full_share), 'of the time'],
         ];
-        return <StatisticCards statistics={statistics.slice(0, isLimited ? undefined : 3)} />;
+        const returned: Statistic[] = paused_seat_hours
+          ? [['Came back', decimal.format(paused_seat_hours), 'seat-hours, from paused apps']]
+          : [];
+        return <StatisticCards statistics={[...statistics.slice(0, isLimited ? undefined : 3), ...returned]} />;
       }}
     </QueryResult>
   );

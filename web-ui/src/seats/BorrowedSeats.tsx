@@ -34,7 +34,12 @@ const COLUMNS: Column<Loan>[] = [
   },
   { label: 'Until', cell: ({ until }) => dateTimeText(until) },
   { label: 'Borrowed', wide: true, cell: ({ borrowed_at }) => <RelativeTime time={borrowed_at} /> },
-  { label: 'Borrowed by', wrap: true, wide: true, cell: ({ borrowed_by_name }) => borrowed_by_name },
+  {
+    label: 'Borrowed by',
+    wrap: true,
+    wide: true,
+    cell: (loan) => (loan.borrowed_by === 'client' ? 'Its user' : loan.borrowed_by_name),
+  },
 ];
 
 export const hasLoans = ({ borrow_days, seats }: License) => Boolean(borrow_days || seats.loans);

@@ -5,7 +5,7 @@ import { useState } from 'react';
 import { api, body, type Problem, type Schemas } from '../api/client';
 import type { Rules } from '../api/sharing';
 import { quantity } from '../format/refusal';
-import { effectText, matchLines } from '../format/rules';
+import { effectText, matchLines, seatRulesText } from '../format/rules';
 import { readText } from '../format/textFile';
 import { EncodingSelect } from '../ui/EncodingSelect';
 import { FormDialog } from '../ui/FormDialog';
@@ -19,6 +19,15 @@ const NONE = 'NONE';
 const RESULTS = { left_out: 'is left out', differs: 'may decide differently', not_needed: 'needs no rule' };
 
 type Choices = { file: File; encoding?: string; seats_feature?: string };
+
+/** Settings that the file does not have are left out, and so stay as they are. */
+const changeOf = ({ groups, rules, idle_seconds, never_pause, self_borrow }: Schemas['TranslatedRules']) => ({
+  groups,
+  rules,
+  combine: true,
+  ...(idle_seconds != null && { idle_seconds, never_pause: Boolean(never_pause) }),
+  ...(self_borrow != null && { self_borrow }),
+});
 
 export function RuleImport({ license, rules, onClose }: { license: string; rules: Rules; onClose: () => void }) {
   const { base, save, dialog } = useRulesDialog(license, rules, onClose);
@@ -48,7 +57,7 @@ export function RuleImport({ license, rules, onClose }: { license: string; rules
     if (!made) return setProblem('Choose a file first.');
     if (isOpen) return setProblem('Choose the feature that stands for the seats.');
     if (made.left_out > 0 && !isPartial) return setProblem('Correct the file, or accept that lines are left out.');
-    save.mutate({ groups: made.groups, rules: made.rules, combine: true });
+    save.mutate(changeOf(made));
   };
   return (
     <FormDialog
@@ -111,11 +120,8 @@ export function RuleImport({ license, rules, onClose }: { license: string; rules
               ))}
             </ol>
           </details>
-          <RulesPreview
-            license={license}
-            base={base}
-            change={{ groups: made.groups, rules: made.rules, combine: true }}
-          />
+          <Text size="sm">{seatRulesText(changeOf(made))}</Text>
+          <RulesPreview license={license} base={base} change={changeOf(made)} />
           {made.left_out > 0 && (
             <Checkbox
               label={`Leave out ${quantity(made.left_out, 'line')}`}

@@ -5,7 +5,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { License } from '../api/queries';
 import { type Rule, type RuleGroup, type RuleMatch, type Rules as Saved, sharing } from '../api/sharing';
 import { usePermissions } from '../auth/login';
-import { effectText, matchLines, moved } from '../format/rules';
+import { effectText, matchLines, moved, seatRulesText } from '../format/rules';
 import { durationText } from '../format/time';
 import { withCode } from '../ui/Callout';
 import { ErrorMessage } from '../ui/ErrorMessage';
@@ -160,7 +160,7 @@ function Lists({ license, rules, mayEdit }: { license: License; rules: Saved; ma
           {rules.patience_seconds > 0
             ? `may pass for ${durationText(rules.patience_seconds)}`
             : 'do not pass the first'}
-          .
+          .{seatRulesText(rules)}
         </Text>
       </div>
       {mayTest && rules.rules.length > 0 && <RuleTest license={license} rules={rules} />}

@@ -3,6 +3,7 @@ import { Checkbox, NumberInput, Text, TextInput } from '@mantine/core';
 import { useForm } from '@mantine/form';
 import type { Rules } from '../api/sharing';
 import { useDraft } from '../drafts';
+import { inUnits, MINUTE } from '../format/time';
 import { useFieldErrors } from '../forms/useFieldErrors';
 import { FormDialog } from '../ui/FormDialog';
 import { MatchInputs, matchFields, toLists, toMatch } from './MatchInputs';
@@ -50,9 +51,14 @@ export function GroupForm({ license, rules, place: edited, onClose }: Props & { 
   );
 }
 
-const MINUTE = 60;
-
-const settingsOf = (rules: Rules) => [rules.patience_seconds, rules.combine, rules.show_names];
+const settingsOf = (rules: Rules) => [
+  rules.patience_seconds,
+  rules.combine,
+  rules.show_names,
+  rules.idle_seconds,
+  rules.never_pause,
+  rules.self_borrow,
+];
 
 export function SettingsForm({ license, rules, onClose }: Props) {
   const { base, save, dialog } = useRulesDialog(license, rules, onClose, settingsOf);
@@ -61,6 +67,9 @@ export function SettingsForm({ license, rules, onClose }: Props) {
       minutes: (base.patience_seconds / MINUTE) as number | '',
       combine: base.combine ?? false,
       show_names: base.show_names ?? false,
+      idle_minutes: inUnits(base.idle_seconds, MINUTE),
+      never_pause: base.never_pause ?? false,
+      self_borrow: (base.self_borrow ?? '') as number | '',
     },
     validate: { minutes: (minutes) => (minutes === '' ? 'Enter the minutes.' : null) },
   });
@@ -69,9 +78,17 @@ export function SettingsForm({ license, rules, onClose }: Props) {
       {...dialog}
       title="Settings of the rules"
       submit="Save"
-      error={useFieldErrors(form, save.error, { patience_seconds: { input: 'minutes' } })}
-      onSubmit={form.onSubmit(({ minutes, ...switches }) =>
-        save.mutate({ patience_seconds: Math.round(Number(minutes) * MINUTE), ...switches }),
+      error={useFieldErrors(form, save.error, {
+        patience_seconds: { input: 'minutes' },
+        idle_seconds: { input: 'idle_minutes' },
+      })}
+      onSubmit={form.onSubmit(({ minutes, idle_minutes, self_borrow, ...switches }) =>
+        save.mutate({
+          patience_seconds: Math.round(Number(minutes) * MINUTE),
+          idle_seconds: Math.round(Number(idle_minutes) * MINUTE),
+          self_borrow: Number(self_borrow),
+          ...switches,
+        }),
       )}
     >
       <NumberInput
@@ -80,6 +97,27 @@ export function SettingsForm({ license, rules, onClose }: Props) {
         suffix=" min"
         data-autofocus
         {...form.getInputProps('minutes')}
+      />
+      <NumberInput
+        label="Seats that users may borrow themselves"
+        description="They borrow in the application, without an admin. The plan must allow borrowing."
+        placeholder="None"
+        min={0}
+        allowDecimal={false}
+        {...form.getInputProps('self_borrow')}
+      />
+      <NumberInput
+        label="Idle apps keep their seat for at least"
+        description="This can only lengthen the plan's idle time."
+        placeholder="As the plan says"
+        suffix=" min"
+        min={0}
+        disabled={form.values.never_pause}
+        {...form.getInputProps('idle_minutes')}
+      />
+      <Checkbox
+        label="Idle apps never give their seat back"
+        {...form.getInputProps('never_pause', { type: 'checkbox' })}
       />
       <Checkbox
         label="Combine rules"

@@ -13,9 +13,10 @@ export function useSaveRules(license: string, base: Rules, onDone?: () => void) 
   return useSave({
     send: (change: RulesChange, header) => {
       const { version, warnings: _, ...rest } = base;
+      const { idle_seconds, self_borrow, ...others } = { ...rest, ...change };
       return api.PUT('/api/v1/licenses/{id}/rules', {
         params: { path: { id: license }, header },
-        body: { ...rest, ...change, if_version: version },
+        body: { ...others, idle_seconds: idle_seconds ?? 0, self_borrow: self_borrow ?? 0, if_version: version },
       });
     },
     successMessage: () => 'The rules were saved. They apply to new requests.',

@@ -5,7 +5,7 @@ import type { Plan } from '../../api/queries';
 import { offlineModes } from '../../format/plan';
 import { NUMBER_SETTINGS, numberSettings } from '../../format/planSettings';
 import { UnitSettings } from './UnitSettings';
-import { canStartOffline, type Values } from './values';
+import { canPause, canStartOffline, type Values } from './values';
 
 const SESSIONS_PER_HOLDER = NUMBER_SETTINGS.sessions_per_holder_max.initial;
 
@@ -35,6 +35,16 @@ export function SessionSettings({ form, plan }: { form: UseFormReturnType<Values
         ))}
       </SimpleGrid>
       <UnitSettings form={form} isNew={!plan} />
+      {canPause(form.values) && (
+        <NumberInput
+          label="Idle app gives its seat back after"
+          description="Only if the app marks its work. It takes a seat again when it works."
+          placeholder="Never"
+          suffix=" min"
+          min={0}
+          {...form.getInputProps('idle_minutes')}
+        />
+      )}
       <NumberInput
         label="Seats can be borrowed for"
         description="A borrowed seat works without a connection. At most 365 days."

@@ -4,7 +4,7 @@ import type { Plan } from '../../api/queries';
 import { joinBorrowing, splitBorrowing } from '../../format/entitlements';
 import { type PlanKind, planKind } from '../../format/plan';
 import { type NumberField, numberSettings } from '../../format/planSettings';
-import { DAY, HOUR, inUnits, toSeconds } from '../../format/time';
+import { DAY, HOUR, inUnits, MINUTE, toSeconds } from '../../format/time';
 import { meterTerms, toMeterRows } from '../../meters/values';
 import { toUnitValues, unitTerms } from './unitValues';
 
@@ -41,6 +41,7 @@ export function toValues(plan?: Plan) {
     grace_hours: (plan?.grace_seconds ?? DAY) / HOUR,
     offline_start: plan?.offline_start ?? true,
     ghosts_max: (plan?.ghosts_max ?? '') as Optional,
+    idle_minutes: inUnits(plan?.idle_seconds, MINUTE),
     ...splitBorrowing(plan?.entitlements ?? {}),
     ...toUnitValues(plan),
     meters: toMeterRows(plan?.meters),
@@ -65,6 +66,9 @@ export const hasActivations = ({ kind }: Pick<Values, 'kind'>) => kind === 'comp
 export const canStartOffline = ({ offline, grace_hours, ghosts_max, units }: Values) =>
   offline === 'lenient' && grace_hours > 0 && ghosts_max === '' && units.length === 0;
 
+/** A named seat stays with its user. */
+export const canPause = ({ holder }: Values) => holder !== 'named_user';
+
 const sessionTerms = (values: Values) => ({
   holder: values.holder,
   ...Object.fromEntries(numberSettings(values.holder).map(([field]) => [field, values[field]])),
@@ -73,6 +77,7 @@ const sessionTerms = (values: Values) => ({
   allow_chosen_fingerprints: values.allow_variables,
   grace_seconds: Math.round(values.grace_hours * HOUR),
   ghosts_max: values.ghosts_max === '' ? null : values.ghosts_max,
+  idle_seconds: (canPause(values) && toSeconds(values.idle_minutes, MINUTE)) || null,
   ...unitTerms(values),
 });
 
