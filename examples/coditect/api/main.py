@@ -16,6 +16,7 @@ from llm_abstractions.errors import ProviderError
 from orchestration import product, settings
 from orchestration.command_router import Command, UnknownCommand
 from orchestration.library import Library
+from orchestration.licensed_work import NoCredits
 from orchestration.orchestrator import ProjectOrchestrator
 from orchestration.places import project_name, state_home
 from orchestration.seat_keeper import NoSeat
@@ -59,6 +60,7 @@ _ERRORS: dict[int | str, dict[str, Any]] = {
         "description": f"Another request of this session is still running after {WAIT_SECONDS} seconds.",
         "headers": {"Retry-After": {"description": "Seconds to wait.", "schema": {"type": "integer"}}},
     },
+    402: {"model": Problem, "description": "The license has too few token credits."},
     502: {"model": Problem, "description": "The model provider did not answer."},
     503: {"model": Problem, "description": "The server holds no license seat."},
 }
@@ -98,6 +100,8 @@ def _answer(asked: ExecuteRequest, line: str, by: Caller, request: Request, stat
         output = orchestrator.command(line)
     except NotInPlan as error:
         raise HTTPException(403, str(error)) from None
+    except NoCredits as error:
+        raise HTTPException(402, str(error)) from None
     except NoSeat as error:
         raise HTTPException(503, str(error)) from None
     except ProviderError as error:

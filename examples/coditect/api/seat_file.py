@@ -19,6 +19,7 @@ class State:
     detail: str = "Asking for a license seat…"
     excluded: str = ""
     warning: str = ""
+    has_credits: bool = False
 
 
 class SeatFile:

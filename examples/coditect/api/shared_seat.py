@@ -27,8 +27,9 @@ from filelock import FileLock, Timeout
 from usher_client import Seat, SessionRevoked
 
 from orchestration import seat_words, signals
+from orchestration.patience import Say
 from orchestration.places import private_folder, state_home
-from orchestration.seat_keeper import NoSeat, Say, SeatKeeper
+from orchestration.seat_keeper import NoSeat, SeatKeeper
 from orchestration.tiers import Feature, NotInPlan, refusal
 from orchestration.tools.writing import replace
 
@@ -43,6 +44,8 @@ PLAN_SECONDS = 300.0
 
 class SharedSeat(SeatKeeper):
     """The server's seat, as each worker sees it."""
+
+    pauses = False
 
     def __init__(self, environment: Mapping[str, str]) -> None:
         super().__init__(environment)
@@ -59,6 +62,7 @@ class SharedSeat(SeatKeeper):
         self._recording = threading.Lock()
         self._writing = threading.Lock()
         self._has_lock = False
+        self._own = SeatKeeper(environment)
         self._recorded: Seat | None = None
         self._ended = threading.Event()
         self._turn = threading.Thread(target=self._take_turn, name="shared-seat", daemon=True)
@@ -88,6 +92,15 @@ class SharedSeat(SeatKeeper):
         if not state.licensed:
             raise NoSeat(state.detail)
 
+    def spender(self) -> Seat | None:
+        """Credits are spent through a session, so another worker opens its own. It shares this computer's seat."""
+        if self._has_lock:
+            return super().spender()
+        if not self._file.read().has_credits:
+            return None
+        self._own.require()
+        return self._own.spender()
+
     def allow_request(self) -> None:
         """A person wants a seat again. The worker with the lock requests it in its next turn."""
         self._revocation.unlink(missing_ok=True)
@@ -100,6 +113,7 @@ class SharedSeat(SeatKeeper):
         """The worker ends: give the seat back if it is here."""
         self._ended.set()
         self._turn.join()
+        self._own.release()
 
     def _forget_killed_server(self) -> None:
         """Remove a state file whose writer was killed. The next server can have the same name.
@@ -186,7 +200,7 @@ class SharedSeat(SeatKeeper):
         self._record_revocation()  # First, so that `allow_request` works as soon as a caller sees the state.
         excluded = refusal(Feature.REST_API, self, self._environment) or ("" if self.entitled else self._excluded)
         detail = seat_words.lost(SessionRevoked(""), self.way_on) if self._is_blocked() else self.sentence()
-        self._file.write(State(self.entitled, detail, excluded, super().warning()))
+        self._file.write(State(self.entitled, detail, excluded, super().warning(), super().spender() is not None))
 
 
 def _take(file: Path) -> bool:

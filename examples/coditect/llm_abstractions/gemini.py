@@ -27,6 +27,8 @@ from .wire import Wire
 # One answer may take several requests; this many is far more than the longest needs.
 CONTINUATIONS = 20
 _ENDINGS = {"STOP": Ending.COMPLETE, "MAX_TOKENS": Ending.TOO_LONG}
+# The model has produced broken output. Every other ending is a refusal.
+_FAILURES = ("MALFORMED_FUNCTION_CALL", "UNEXPECTED_TOOL_CALL", "MALFORMED_RESPONSE")
 
 
 class GeminiLLM(Provider):
@@ -78,6 +80,8 @@ class GeminiLLM(Provider):
                     finish = candidate.get("finishReason") or finish
             if not finish:
                 raise AnswerCut("Gemini's answer was cut off. Ask again.")
+            if finish in _FAILURES:
+                raise AnswerCut(f"Gemini has produced a broken answer ({finish}). Ask again.")
             used += _usage(counts)
             if finish != "CONTINUATION" or token is None:
                 yield _answer(question.model, parts, used, finish)

@@ -48,7 +48,7 @@ def license_report(seat: SeatKeeper) -> Iterator[str]:
     if cause is not None and seat.set_up:
         yield from last_refusal.details(cause)
     held = seat.seat
-    if held is None or not seat.entitled:
+    if held is None or not seat.entitled or seat.error is not None:
         return
     if (license := held.license) is not None:  # noqa: A001 - the word that the SDK uses
         verb = "ended" if held.overdue else "ends"

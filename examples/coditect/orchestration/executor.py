@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass
 
 from llm_abstractions.conversation import ToolCall, ToolResult, ToolSpec
@@ -31,7 +32,11 @@ class Limits:
 class Executor:
     """The tools of one session, and what the user has agreed to."""
 
-    def __init__(self, tools: Sequence[Tool], surface: Surface) -> None:
+    def __init__(
+        self, tools: Sequence[Tool], surface: Surface, working: Callable[[], AbstractContextManager[None]] = nullcontext
+    ) -> None:
+        """A tool runs inside `working`. The wait for the user's consent is outside of it."""
+        self._working = working
         self._tools: Mapping[str, Tool] = {tool.name: tool for tool in tools}
         self._surface = surface
         self._agreed: set[tuple[str, str, str]] = set()
@@ -41,7 +46,7 @@ class Executor:
         return [tool.spec for tool in self._tools.values() if _may(tool, limits)]
 
     def execute(self, call: ToolCall, limits: Limits) -> ToolResult:
-        """Run one call. Only Ctrl-C gets out of here as an exception."""
+        """Run one call. Only Ctrl-C and a refused seat get out of here as exceptions."""
         tool = self._tools.get(call.name)
         if tool is None or not _may(tool, limits):
             names = ", ".join(spec.name for spec in self.offered(limits))
@@ -54,8 +59,9 @@ class Executor:
                 return _result(call, REFUSED, failed=True)
             if plan.changes_file and tool.plan(call.arguments) != plan:
                 raise ToolError("The file changed while the user was asked. Read it again.")
-            self._surface.begins(plan, limits.agent)
-            output = tool.run(call.arguments)
+            with self._working():
+                self._surface.begins(plan, limits.agent)
+                output = tool.run(call.arguments)
         except (ToolError, OSError, ValueError) as error:
             self._surface.ends(plan, str(error), failed=True)
             return _result(call, str(error), failed=True)

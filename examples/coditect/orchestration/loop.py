@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Generator
+from contextlib import closing
 from dataclasses import dataclass, field
 from typing import Protocol
 
@@ -67,6 +68,8 @@ class Loop:
     executor: Executor
     surface: Surface
     licensed: Callable[[], None]
+    stream: Callable[[Question], Generator[str | Answer, None, None]]
+    """The provider's `answer`, with what the license adds to it."""
     afford: Callable[[], None] = lambda: None
     """Raises when the session has cost what the user set as its limit."""
     quiet: bool = False
@@ -130,12 +133,13 @@ class Loop:
         for attempt in range(CUTS + 1):
             said = ""
             try:
-                for piece in self.provider.answer(question):
-                    if isinstance(piece, Answer):
-                        return piece
-                    said += piece
-                    if not self.quiet:
-                        self.surface.text(piece)
+                with closing(self.stream(question)) as pieces:
+                    for piece in pieces:
+                        if isinstance(piece, Answer):
+                            return piece
+                        said += piece
+                        if not self.quiet:
+                            self.surface.text(piece)
             except ProviderError as error:
                 if said:
                     talk.turn(self._partial(said, "This answer was cut off."))

@@ -7,6 +7,7 @@ import os
 import threading
 import uuid
 from collections.abc import Mapping, Sequence
+from functools import partial
 from pathlib import Path
 
 from llm_abstractions.catalogue import Catalogue
@@ -20,6 +21,7 @@ from .executor import Executor, Limits
 from .insertions import insert
 from .instructions import hint, system_prompt
 from .library import Library
+from .licensed_work import LicensedWork
 from .loop import Loop, OverBudget
 from .places import sessions_folder, settings_home
 from .plain import PlainSurface
@@ -62,6 +64,7 @@ class ProjectOrchestrator:
         self.workspace = Workspace(project or Path.cwd())
         self.project = self.workspace.root
         self.seat = seat or SeatKeeper.of_client or SeatKeeper(self.environment)
+        self.work = LicensedWork(self.seat, self.environment, lambda line: self.surface.notice(line))
         self.library = library or Library(self.project, self.environment)
         self.catalogue = Catalogue(settings_home(self.environment) / "models.toml")
         self.state = state or StateManager(sessions_folder(self.environment, self.project))
@@ -93,6 +96,8 @@ class ProjectOrchestrator:
             self.close()
             return 1
         try:
+            with self.work.block():
+                pass  # From now on, the seat can pause.
             return TerminalSession(self).run()
         finally:
             # Also after a signal, which skips `close`.
@@ -134,7 +139,7 @@ class ProjectOrchestrator:
         return self._ask(text, agent, self._limits(agent))
 
     def _ask(self, text: str, agent: Agent | None, limits: Limits, model: str = "") -> str:
-        self._licensed()
+        self.work.require()
         text = self._inserted(text, limits)
         self.journal.turn(UserTurn(text, hint=hint(text, self.library.agents, self.library.skills)))
         return self._loop(agent, model).run(self._talk(), system_prompt(self.project, agent), limits)
@@ -143,7 +148,7 @@ class ProjectOrchestrator:
         """One slash command, such as `/review src/app.py`."""
         name, _, arguments = line.strip().partition(" ")
         command = self.library.commands.find(name)
-        self._licensed()
+        self.work.require()
         agent = (self.library.agents.get(command.agent) if command.agent else None) or self.agent
         # A project that was only just cloned must not decide what runs without a question.
         allowed = command.allowed if command.origin != "project" else ()
@@ -158,13 +163,13 @@ class ProjectOrchestrator:
 
     def again(self) -> str:
         """Answer the last turn once more, after a cut or a stop."""
-        self._licensed()
+        self.work.require()
         limits = self._limits(self.agent)
         return self._loop(self.agent, "").run(self._talk(), system_prompt(self.project, self.agent), limits)
 
     def compact(self) -> str:
         """Replace the conversation by its summary."""
-        self._licensed()
+        self.work.require()
         talk = Aside([*map(briefly, self.journal.session.turns), UserTurn(_SUMMARY)], self._count)
         summary = self._loop(None, "", quiet=True).run(talk, "", Limits(tools=()))
         self.journal.forget()
@@ -248,6 +253,7 @@ class ProjectOrchestrator:
                     WebSearch(self.environment.get("CODITECT_SEARCH_URL", "")),
                 ],
                 self.surface,
+                self.work.block,
             )
         return self._executor
 
@@ -265,7 +271,8 @@ class ProjectOrchestrator:
             chosen = standard  # Loading another model takes a local server minutes.
         if agent is not None and provider.window and len(agent.prompt) / 4 > provider.window / 2:
             self.surface.notice(f"{agent.name} fills more than half of this model's window. Expect it to forget.")
-        return Loop(provider, chosen, self.executor, self.surface, self._licensed, self._afford, quiet)
+        stream = partial(self.work.answer, provider.answer)
+        return Loop(provider, chosen, self.executor, self.surface, self.work.require, stream, self._afford, quiet)
 
     def _limits(self, agent: Agent | None, allowed: Sequence[str] = (), denied: Sequence[str] = ()) -> Limits:
         if agent is None:
@@ -304,9 +311,6 @@ class ProjectOrchestrator:
             self.surface.notice(f"{model} has no known price, so the budget does not limit it. Add one to models.toml.")
         self.journal.used(model, usage, dollars)
         self.surface.spent(usage, dollars)
-
-    def _licensed(self) -> None:
-        self.seat.require(self.surface.notice)
 
     def _afford(self) -> None:
         spent = self.journal.session.dollars

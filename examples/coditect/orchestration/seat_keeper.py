@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import os
 import threading
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Mapping
+from contextlib import suppress
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from . import license_settings, product, settings
+from .patience import Say, announced_wait
 
 if TYPE_CHECKING:
     from usher_client import Seat, StateChange, UsherError
@@ -27,12 +28,9 @@ ACQUIRE_SECONDS = 8.0
 # Shorter than any pause, so that the SDK asks each server once, for one second.
 ONE_ROUND_SECONDS = 0.001
 RELEASE_SECONDS = 2.0
-QUIET_SECONDS = 1.0
 FREE_PLAN = "free"
+METER = "tokens"
 LONGEST_QUEUE_SECONDS = 30 * 86_400.0  # The SDK's limit.
-
-Say = Callable[[str], None]
-"""Shows the user a line."""
 
 
 class NoSeat(Exception):
@@ -61,6 +59,8 @@ class SeatKeeper:
 
     of_client: ClassVar[SeatKeeper | None] = None
     """The keeper of this process's `LicenseClient`, once that has acquired a seat."""
+    pauses: ClassVar[bool] = True
+    """Whether the seat is released after the plan's idle time."""
 
     def __init__(
         self, environment: Mapping[str, str], user_token: Callable[[], str] | None = None, *, retries: bool = True
@@ -103,7 +103,7 @@ class SeatKeeper:
     def error(self) -> UsherError | None:
         """Why there is no seat, if the server or the configuration said no."""
         if self.entitled:
-            return None
+            return self._error if self._is_paused() else None
         return self._error if self._seat is None else self._seat.reason or self._error
 
     @property
@@ -117,6 +117,10 @@ class SeatKeeper:
     def seat(self) -> Seat | None:
         """The SDK's seat, for its entitlements and dates."""
         return self._seat
+
+    def spender(self) -> Seat | None:
+        """The seat that pays for answers, if the plan has token credits."""
+        return self._seat if self._seat is not None and METER in self._seat.meters else None
 
     @property
     def revoked(self) -> bool:
@@ -138,7 +142,7 @@ class SeatKeeper:
 
     def wait_for_answer(self, say: Say) -> None:
         """Wait for the first answer, and say so if it is slow."""
-        with _announced_wait(say):
+        with announced_wait(say):
             self.begin()
             self._settled.wait()
 
@@ -178,6 +182,8 @@ class SeatKeeper:
         from . import seat_words
 
         seat, error, now = self._seat, self._error, datetime.now(UTC)
+        if error is not None and self._is_paused():
+            return seat_words.refused(error, self._environment)
         if seat is not None and seat.state.entitled:
             if _is_active(seat):
                 said = seat_words.held(seat.license, now, self._renewal)
@@ -245,6 +251,9 @@ class SeatKeeper:
         cause = self.error or (None if self._seat is None else self._seat.reason)
         return isinstance(cause, UserRequired) and self._token() != self._tried_token
 
+    def _is_paused(self) -> bool:
+        return self._seat is not None and self._seat.state.value == "paused"
+
     def _token(self) -> str:
         return license_settings.value(self._environment, license_settings.TOKEN)
 
@@ -252,7 +261,7 @@ class SeatKeeper:
         return self._settings() != self._granted or not _is_active(self._seat)
 
     def _ask_after_first(self, say: Say, is_needed: Callable[[], bool]) -> None:
-        with _announced_wait(say):
+        with announced_wait(say):
             answered = self._settled.is_set()
             self.begin()
             self._settled.wait()
@@ -324,10 +333,12 @@ class SeatKeeper:
         from usher_client import UsherError
 
         try:
-            with _announced_wait(say):
+            with announced_wait(say):
                 seat.refresh()
-        except UsherError:
-            if self.entitled:
+        except UsherError as error:
+            if self._is_paused():
+                self._error = error
+            elif self.entitled:
                 say("The license server has not confirmed your plan, so a recent change may be missing.")
         else:
             self._ask_about_renewal(seat)
@@ -367,21 +378,10 @@ def _plan_of(seat: Seat) -> str | None:
 
 
 def _is_active(seat: Seat | None) -> bool:
-    return seat is not None and seat.state.value == "active"
+    return seat is not None and seat.state.value in ("active", "paused")
 
 
 def _is_refusal(error: UsherError | None) -> bool:
     from usher_client import Refused, UserRequired
 
     return isinstance(error, Refused | UserRequired)
-
-
-@contextmanager
-def _announced_wait(say: Say) -> Iterator[None]:
-    patience = threading.Timer(QUIET_SECONDS, say, ["Waiting for the license server…"])
-    patience.daemon = True
-    patience.start()
-    try:
-        yield
-    finally:
-        patience.cancel()

@@ -8,12 +8,14 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
 from usher_client import (
+    Balance,
     ConnectionFailed,
     Explained,
     LicenseExpired,
     LicenseInfo,
     LicenseNotFound,
     LicenseNotStarted,
+    MeterLimitReached,
     Refused,
     Seat,
     SeatLimitReached,
@@ -226,10 +228,46 @@ def lost(error: UsherError | None, way_on: str, ended: datetime | None = None) -
     return f"The license seat was lost.{why} {way_on}"
 
 
+def credits(balance: Balance, now: datetime, shop: str) -> str:  # noqa: A001 - the word that users see
+    """The token credits, and where to buy more."""
+    if balance.left is None:
+        return f"Token credits: {balance.used:,} used, without a limit."
+    if not balance.confirmed:
+        return f"Token credits: this CODITECT can spend {balance.left:,} without the license server."
+    held = f" {balance.held:,} more are set aside by other running or offline programs." if balance.held else ""
+    reset = f" They are reset {moment(balance.resets_at, now)}." if balance.resets_at else ""
+    return f"Token credits: {balance.left:,} left, {balance.used:,} used.{held}{reset} Buy more at {shop}"
+
+
+def no_credits(error: UsherError, shop: str) -> str:
+    """Why the next answer cannot be paid for."""
+    if isinstance(error, MeterLimitReached):
+        return error.user_message.replace("Ask the vendor for more.", f"Buy more at {shop}")
+    if isinstance(error, ConnectionFailed):
+        return (
+            "This CODITECT has too few token credits to answer without the license server. Close any other CODITECT on "
+            "this computer, which may hold them. Or connect, and return a borrowed seat with /borrow off."
+        )
+    return f"The answer cannot be charged to your token credits. {calm(error)}"
+
+
+def borrowed(until: datetime | None, now: datetime, *, lacks_credits: bool) -> str:
+    """A new loan."""
+    said = (
+        f"The seat is borrowed{f' {_until(until, now)}' if until else ''}. CODITECT works without the license server."
+    )
+    warning = (
+        " But this computer holds no token credits, so it cannot answer until you return the seat with /borrow off."
+    )
+    return said + warning * lacks_credits
+
+
 def badge(state: State, cause: UsherError | None, until: datetime | None, now: datetime) -> str:
     """A few words for the line below the prompt."""
     if state is State.ACTIVE:
         return "licensed"
+    if state is State.PAUSED:
+        return "seat paused until your next question"
     if not state.entitled:
         return "no seat: read-only"
     causes = {SeatLimitReached: "seat taken", UserRequired: "sign-in ended", Refused: "seat refused"}

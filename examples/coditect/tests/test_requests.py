@@ -42,6 +42,16 @@ def test_a_change_is_made_after_consent_and_undone(make: Make, project: Path) ->
     assert one.undo() == "There is no change to undo."
 
 
+@pytest.mark.parametrize("ending", ["MALFORMED_FUNCTION_CALL", "UNEXPECTED_TOOL_CALL", "MALFORMED_RESPONSE"])
+def test_broken_output_of_gemini_is_asked_for_again(make: Make, monkeypatch: pytest.MonkeyPatch, ending: str) -> None:
+    monkeypatch.setenv("CODITECT_PROVIDERS", "gemini")
+    with StandIn([Reply(ending=ending), Reply("Done."), Reply("Half", ending=ending)]) as server:
+        one = make(server, provider="gemini")
+        assert one.ask("Say hi") == "Done."
+        with pytest.raises(AnswerCut, match=f"broken answer .{ending}"):
+            one.ask("Again")
+
+
 def test_a_refused_change_is_not_made_and_the_model_hears_it(make: Make, project: Path) -> None:
     with StandIn([Reply(calls=(EDIT,)), Reply("As you wish.")]) as server:
         make(server, Recorder(Consent.NO)).ask("Say hi")

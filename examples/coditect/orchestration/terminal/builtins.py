@@ -107,13 +107,14 @@ class Builtins:
             self._say(str(error))
 
     def cost(self, rest: str) -> None:  # noqa: ARG002
-        """Show what this session has cost."""
+        """Show what this session has cost, and the token credits that are left."""
         session = self._orchestrator.journal.session
         self._say(money.spent_line(session.usage, session.dollars))
         if session.unpriced:
             self._say("Some answers came from models without a known price and are not included.")
         if self._orchestrator.budget is not None:
             self._say(f"Limit: {money.exactly(self._orchestrator.budget)}")
+        self._show_credits()
 
     def budget(self, rest: str) -> None:
         """Set a limit in dollars for this session: `/budget 2.50`; `/budget off` removes it."""
@@ -186,6 +187,12 @@ class Builtins:
         self._orchestrator.seat.ask_again(self._say)
         for line in license_report(self._orchestrator.seat):
             self._say(wrapped(line))
+        self._show_credits()
+
+    def borrow(self, rest: str) -> None:
+        """Keep the seat for some days without a network: `/borrow 7`; `/borrow off` returns it."""
+        work = self._orchestrator.work
+        self._say(wrapped(work.give_back() if rest == "off" else work.borrow(rest)))
 
     def login(self, rest: str) -> None:  # noqa: ARG002
         """Sign in through the browser, for licenses that count people."""
@@ -229,6 +236,10 @@ class Builtins:
         self._orchestrator.journal.forget()
         self.unsent = None
         self._say("A new conversation.")
+
+    def _show_credits(self) -> None:
+        if balance := self._orchestrator.work.balance():
+            self._say(wrapped(balance))
 
     def _has_conversation(self) -> bool:
         if not self._orchestrator.journal.session.turns:

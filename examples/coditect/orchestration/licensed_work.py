@@ -1,0 +1,168 @@
+"""What the license adds to each answer: a seat that pauses between answers, token credits, and a loan for a trip.
+
+All of it is off unless the plan has an idle time, a meter `tokens`, or borrowing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator, Iterator, Mapping
+from contextlib import ExitStack, contextmanager, suppress
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING
+
+from llm_abstractions.conversation import Answer, Question, UserTurn
+
+from . import product
+from .loop import OverBudget
+from .patience import Say, announced_wait
+from .seat_keeper import ACQUIRE_SECONDS, METER, NoSeat, SeatKeeper
+
+if TYPE_CHECKING:
+    from usher_client import Seat
+
+# Set aside for an answer, beside its question. The real cost counts afterwards.
+ANSWER_TOKENS = 2_000
+CHARACTERS_PER_TOKEN = 4
+
+
+class NoCredits(OverBudget):
+    """The license's token credits cannot pay for the next answer. The message says how to get more."""
+
+
+class LicensedWork:
+    """The licensed steps of one session."""
+
+    def __init__(self, keeper: SeatKeeper, environment: Mapping[str, str], say: Say) -> None:
+        self._keeper, self._environment, self._say = keeper, environment, say
+
+    @contextmanager
+    def block(self) -> Iterator[None]:
+        """Keep the seat while a model or a tool works. A paused seat is taken again first, or this raises `NoSeat`."""
+        from usher_client import State, UsherError
+
+        from . import seat_words
+
+        seat = self._keeper.seat
+        with ExitStack() as stack:
+            if seat is not None and self._keeper.pauses:
+                try:
+                    if seat.state is State.PAUSED:
+                        with announced_wait(self._say):
+                            stack.enter_context(seat.working())
+                    else:
+                        stack.enter_context(seat.working())
+                except UsherError as error:
+                    raise NoSeat(seat_words.refused(error, self._environment)) from None
+            yield
+
+    def require(self) -> None:
+        """Raise `NoSeat` unless the next step may begin. The idle time counts from here."""
+        self._keeper.require(self._say)
+        with self.block():
+            pass
+
+    def answer(
+        self, ask: Callable[[Question], Iterator[str | Answer]], question: Question
+    ) -> Generator[str | Answer, None, None]:
+        """Stream one answer, and charge it. One that is stopped or cut off costs what has arrived."""
+        from usher_client import UsherError
+
+        from . import seat_words
+
+        with self.block(), ExitStack() as stack:
+            seat = self._keeper.spender()
+            if seat is None:
+                yield from ask(question)
+                return
+            read, written, cost = _characters(question), 0, 0
+            reserved = read // CHARACTERS_PER_TOKEN + ANSWER_TOKENS
+            try:
+                reservation = stack.enter_context(seat.reserve(METER, reserved))
+            except UsherError as error:
+                raise NoCredits(seat_words.no_credits(error, self._shop())) from None
+            stack.callback(lambda: reservation.used(cost - _spend_beyond(seat, cost, 2 * reserved)))
+            for piece in ask(question):
+                if isinstance(piece, Answer):
+                    cost = piece.usage.total_input + piece.usage.output or cost
+                else:
+                    written += len(piece)
+                    cost = (read + written) // CHARACTERS_PER_TOKEN
+                yield piece
+
+    def balance(self) -> str:
+        """The credits that are left, and where to buy more; an empty text if the plan has none."""
+        from usher_client import UsherError
+
+        from . import seat_words
+
+        seat = self._keeper.spender()
+        if seat is None:
+            return ""
+        try:
+            return seat_words.credits(seat.meter(METER), datetime.now(UTC), self._shop())
+        except UsherError:
+            return "Token credits: the balance is shown after the next answer from the license server."
+
+    def borrow(self, days: str) -> str:
+        """Borrow the seat for this many days; the result in one or two sentences."""
+        from usher_client import UsherError
+
+        from . import seat_words
+
+        if not (days.isascii() and days.isdecimal()):
+            return "Say for how many days, such as: /borrow 7"
+        self._keeper.require(self._say)
+        seat = self._keeper.seat
+        if seat is None:
+            raise NoSeat(self._keeper.sentence())
+        try:
+            with announced_wait(self._say):
+                loan = seat.borrow(days=int(days))
+        except UsherError as error:
+            return f"The seat was not borrowed. {seat_words.calm(error)}"
+        return seat_words.borrowed(loan.until, datetime.now(UTC), lacks_credits=METER in loan.unavailable_meters)
+
+    def give_back(self) -> str:
+        """Return the borrowed seat, and take an ordinary one; the result in one sentence."""
+        from usher_client import Borrowing, UsherError
+
+        from . import renewal, seat_words
+
+        if renewal.ask(self._environment, ACQUIRE_SECONDS) is None:
+            return "The seat stays borrowed, because the license server cannot be reached to take it back."
+        try:
+            codes = Borrowing(root=product.packaged_root(), product=product.CODE).give_back()
+            with announced_wait(self._say):
+                ended = [Borrowing.send(code, product.license_url(self._environment)) for code in codes]
+        except UsherError as error:
+            return (
+                f"The loan has ended here, but the seat is not free yet: repeat /borrow off. {seat_words.calm(error)}"
+            )
+        if not any(ended):
+            return "No seat is borrowed."
+        self._keeper.renew(self._say)
+        return f"The borrowed seat is returned. {self._keeper.sentence()}"
+
+    def _shop(self) -> str:
+        seat = self._keeper.seat
+        return (seat and seat.renewal_url) or product.upgrade_url(self._environment)
+
+
+def _spend_beyond(seat: Seat, cost: int, most: int) -> int:
+    """Spend the part of a long answer that its reservation cannot count; how much that was."""
+    from usher_client import UsherError
+
+    if cost > most:
+        with suppress(UsherError):
+            seat.spend(METER, cost - most)
+            return cost - most
+    return 0
+
+
+def _characters(question: Question) -> int:
+    """About what the model reads."""
+    count = len(question.system) + sum(len(tool.description) + len(str(tool.parameters)) for tool in question.tools)
+    for turn in question.turns:
+        more = (result.text for result in turn.results) if isinstance(turn, UserTurn) else map(str, turn.calls)
+        count += len(turn.text) + sum(map(len, more))
+    return count
