@@ -18,9 +18,12 @@ def seat_of(computer: str, key: str, folder: Path, **options: object) -> usher_c
 
 def start_job(api: Client, key: str, user: str, computer: str, **use: int) -> Answer:
     job = {"license_key": key, "hardware_id": f"the-computer-{computer}", "use": use}
-    return api.anonymous().call(
-        "POST", "/licenses/acquire", job, usher_protocol="2", usher_user=user, usher_account=user
-    )
+    headers = {"usher_protocol": "2", "usher_user": user, "usher_account": user}
+    answer = api.anonymous().call("POST", "/licenses/acquire", job, **headers)
+    # The first entry after a long stop moves the cluster's clock past the request's deadline. An SDK repeats it too.
+    if answer.body.get("code") == "REQUEST_TOO_LATE":
+        return api.anonymous().call("POST", "/licenses/acquire", job, **headers)
+    return answer
 
 
 def spend(api: Client, key: str, amount: int) -> Answer:

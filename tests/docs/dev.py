@@ -19,6 +19,9 @@ import usher_client
 def run(**facts): print("it runs with", facts)
 async def serve(**facts): print("it serves with", facts)
 def save_and_stop(): print("it saves and stops")
+def load_project(): print("it loads")
+def wait_for_prompts(): return ["a question"]
+def answer(prompt): return f"it answers {prompt}"
 
 """
 
@@ -93,6 +96,11 @@ class Dev:
                 expect_in(self.python(block), words)
             finally:
                 self.machine.environment["USHER_LICENSE_KEY"] = before
+
+    def python_borrows(self, block: Block) -> None:
+        """Runs a block that borrows a seat, and returns that seat."""
+        expect_in(self.python(block), "Borrowed until")
+        self.machine.run("python -m usher_client borrow return --send")
 
     def python_metered(self, block: Block) -> None:
         """Runs a block that spends 3 of the license's 500 pages."""

@@ -145,6 +145,8 @@ RULES: list[tuple[str, str, str, Action | Elsewhere]] = [
     ("docs/operate/sealing.md", "sh", "", Elsewhere("`make sealing` runs it")),
     ("docs/operate/air-gap.md", "sh", "", Elsewhere("`make install-test` runs it")),
     ("docs/integrate/borrowing.md", "sh", "", lambda reader: reader.lender.type),
+    ("docs/integrate/borrowing.md", "python", "with", lambda reader: reader.lender.python_borrows),
+    ("docs/integrate/idle.md", "python", "", lambda reader: reader.dev.python_says("it answers a question")),
     ("docs/integrate/desktop.md", "sh", "", lambda reader: Dev(reader.machine("desktop")).type),
     ("docs/manage/activations.md", "sh", "", lambda reader: reader.activator.type),
     ("docs/manage/trials.md", "sh", "", lambda reader: reader.activator.type),
