@@ -121,10 +121,10 @@ def test_both_releases_share_one_seat_on_a_computer_with_volatile_parts(
     build(tmp_path / "before", before)
     build(tmp_path / "after", after)
 
-    def old() -> list[str]:
+    def old() -> Any:
         return run(released, IDENTIFY, {"state": str(tmp_path / "state"), "root": str(tmp_path / "before")})
 
-    def new(root: str = "before") -> list[str | None]:
+    def new(root: str = "before") -> Any:
         machine = identify(License("K-1", "K-1"), env={}, directory=tmp_path / "state", root=tmp_path / root)
         machine.remember()
         return [machine.fingerprint.value, machine.hardware_hash]
