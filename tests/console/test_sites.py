@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 import pytest
 from playwright.sync_api import expect
-from usher_kit import Failed, Node
+from usher_kit import Failed, Node, until
 from usher_kit.browser import PHONE
 
 
@@ -45,13 +45,22 @@ def site(binary, tmp_path, vendor):
         yield node
 
 
-def restore(site):
+def restore_after_a_renewal(vendor, site):
+    """Restores a copy of the site, while the original goes on and renews. The copy then runs in its place."""
     # The first call may wait for an earlier, scheduled backup.
     run(site, "backup create")
     run(site, "backup create")
     site.kill()
-    site.set(node__data_dir=site.home / "restored")
+    original, restored = site.data, site.home / "restored"
+    site.set(node__data_dir=restored)
     run(site, "backup restore --key-file recovery.key --now", datetime.now(UTC).isoformat(timespec="milliseconds"))
+    restored_by = datetime.now(UTC)
+    site.set(node__data_dir=original)
+    start_site(site)
+    until(lambda: datetime.fromisoformat(run(site, "grant renew")["request"]["at"]) > restored_by)
+    issue_grant(vendor, site)
+    site.kill()
+    site.set(node__data_dir=restored)
     start_site(site)
 
 
@@ -202,7 +211,7 @@ def test_a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_aft
     expect(at_vendor.page.get_by_text("With more seats")).to_have_count(0)
     at_vendor.page.goto(f"{vendor.url}/sites")
 
-    restore(site)
+    restore_after_a_renewal(vendor, site)
     at_site.page.goto(f"{site.url}/products")
     at_site.sees("grant expires within 14 days")
     at_site.link("Sites").click()
@@ -217,7 +226,7 @@ def test_a_site_gets_a_grant_reports_its_usage_and_is_renewed_with_one_click_aft
     at_vendor.confirm("Cancel")
     inspect(at_vendor, "vendor", "A renewal for Acme was refused")
 
-    assert run(site, "grant install", save(at_vendor, "Allow and renew"))["grant"]["serial"] == 2
+    assert run(site, "grant install", save(at_vendor, "Allow and renew"))["grant"]["serial"] == 3
     at_vendor.text("A renewal for Acme was refused").wait_for(state="detached")
     with at_vendor.page.expect_download() as evidence:
         at_vendor.button("refused as restored").click()
@@ -268,7 +277,7 @@ def test_a_vendor_sees_each_license_that_differs_from_its_grant(vendor, site, op
 
     tab = open_tab(viewport=PHONE)
     open_console(tab, vendor, "/sites")
-    inspect(tab, "notices", "The grant of Acme differs")
+    inspect(tab, "notices", "About the grant of Acme")
     assert tab.page.get_by_role("listitem").filter(has_text="differs from the last grant").count() == 2
     solo, team = tab.link("CAD Solo"), tab.link("CAD Team")
     assert solo.bounding_box()["y"] != team.bounding_box()["y"], "each license has its own line"
