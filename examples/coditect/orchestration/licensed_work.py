@@ -52,7 +52,9 @@ class LicensedWork:
                     else:
                         stack.enter_context(seat.working())
                 except UsherError as error:
-                    raise NoSeat(seat_words.refused(error, self._environment)) from None
+                    # A step that was begun may end without a seat. `require` reports the loss before the next one.
+                    if seat.state is State.PAUSED:
+                        raise NoSeat(seat_words.refused(error, self._environment)) from None
             yield
 
     def require(self) -> None:
