@@ -73,7 +73,7 @@ def test_a_team_admin_lets_users_borrow_and_sees_who_has(server, open_tab):
     server.person("mo@mapmakers.example", "Mo", "member-admin", license["customer"]["id"])
     tab.open_as(f"{server.url}/portal/licenses/{license['id']}", "mo@mapmakers.example")
 
-    tab.main.get_by_role("button", name="Settings", exact=True).click()
+    tab.choose_from_more("Idle time and borrowing")
     tab.fill("Seats that users may borrow themselves", "1")
     tab.fill("Idle apps keep their seat for at least", "120")
     tab.check_accessibility()
@@ -86,3 +86,4 @@ def test_a_team_admin_lets_users_borrow_and_sees_who_has(server, open_tab):
     assert "has a seat of atlas until" in taken
     tab.page.reload()
     tab.page.get_by_role("cell", name="Its user").wait_for()
+    tab.sees("Users may borrow 1 of the seats themselves")

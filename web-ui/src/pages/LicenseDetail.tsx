@@ -48,7 +48,7 @@ import { useDialog } from '../ui/useDialog';
 
 type Change =
   'change' | 'extra' | 'extend' | 'updates' | 'dates' | 'move' | 'suspend' | 'reinstate' | 'revoke' | 'undo';
-type Dialog = Change | 'key' | 'assign' | 'rule:new';
+type Dialog = Change | 'key' | 'assign' | 'rule:new' | 'patience';
 
 const SOURCES = { staff: 'staff', billing: 'billing', grant: "the vendor's grant" };
 const BACK = { to: '/licenses', name: 'Licenses' } as const;
@@ -265,6 +265,9 @@ function Actions({ license, onOpen }: { license: License; onOpen: (dialog: Dialo
           <Menu.Item onClick={() => onOpen('assign')}>Prepare named seats …</Menu.Item>
         )}
         {!countsComputers(license) && <Menu.Item onClick={() => onOpen('rule:new')}>Add a rule …</Menu.Item>}
+        {!countsComputers(license) && (
+          <Menu.Item onClick={() => onOpen('patience')}>Idle time and borrowing …</Menu.Item>
+        )}
         {!isSite && <Menu.Item onClick={() => onOpen('move')}>Move to another customer …</Menu.Item>}
         {license.can_undo && <Menu.Item onClick={() => onOpen('undo')}>Undo the last change …</Menu.Item>}
         <Menu.Item c="var(--usher-bad)" onClick={() => onOpen('revoke')}>

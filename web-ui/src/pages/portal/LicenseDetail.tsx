@@ -86,7 +86,7 @@ const WHY: { [status in License['status']]?: string } = {
 };
 
 function Shown({ license }: { license: License }) {
-  const { dialog, open, close } = useDialog<'key' | 'rule:new' | 'return'>();
+  const { dialog, open, close } = useDialog<'key' | 'rule:new' | 'patience' | 'return'>();
   const [key, setKey] = useState<string | null>(null);
   const isAdmin = usePermissions().support;
   const mayRotate = isAdmin && license.status !== 'revoked';
@@ -127,6 +127,7 @@ function Shown({ license }: { license: License }) {
               <Menu.Item data-autofocus onClick={() => open('key')}>
                 New key …
               </Menu.Item>
+              {!isActivated && <Menu.Item onClick={() => open('patience')}>Idle time and borrowing …</Menu.Item>}
               {isActivated && !license.trial && license.seats.in_use > 0 && (
                 <Menu.Item onClick={() => open('return')}>Enter a return code …</Menu.Item>
               )}
