@@ -13,6 +13,9 @@ use super::{DAY_MS, Life};
 
 /// How long before an expiry its warning must appear: two weeks, plus the longest time between two checks.
 const ANNOUNCED_BEFORE: Span = Span::from_ms(20 * DAY_MS);
+/// A monthly grant is announced only two weeks before its end, or its site would never be without a warning.
+const SHORT_GRANT: Span = Span::from_ms(45 * DAY_MS);
+const SHORT_GRANT_ANNOUNCED_BEFORE: Span = Span::from_ms(13 * DAY_MS);
 
 /// Whether the cluster can lose a node and serves applications. `usher status` also needs that, and no warning.
 pub(super) fn is_healthy(status: &Value) -> bool {
@@ -47,7 +50,7 @@ impl Life {
         }
         let notices = status["notices"].to_string();
         for end in self
-            .known_ends()?
+            .known_ends(now)?
             .into_iter()
             .filter(|end| *end > now && end.since(now) <= ANNOUNCED_BEFORE)
         {
@@ -59,10 +62,13 @@ impl Life {
     }
 
     /// The expiry times of the API token, and of the grant or of the running nodes' certificates.
-    fn known_ends(&self) -> Result<Vec<At>> {
+    fn known_ends(&self, now: At) -> Result<Vec<At>> {
         let mut ends = Vec::from_iter(self.token.as_ref().map(|(_, end)| *end));
         if let Some(grant) = &self.grant {
-            ends.push(point(trust::read_grant_unverified(grant)?.expires_at));
+            let grant = trust::read_grant_unverified(grant)?;
+            let end = point(grant.expires_at);
+            let is_short = end.since(point(grant.issued_at)) <= SHORT_GRANT;
+            ends.extend((!is_short || end.since(now) <= SHORT_GRANT_ANNOUNCED_BEFORE).then_some(end));
         }
         for name in self.running().into_iter().filter(|_| !self.is_site) {
             let secrets = self.drill.machine(name, |it| it.keys.clone()).context("keys")?.secrets;
