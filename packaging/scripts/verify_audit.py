@@ -17,7 +17,7 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 EVENTS = ["granted", "ended", "changed", "refused", "identified", "dropped", "linked", "activated", "deactivated"]
-EVENTS += ["charged", "left_queue", "unconfirmed", "meter"]
+EVENTS += ["charged", "left_queue", "unconfirmed", "meter", "resumed"]
 METER_EVENTS = ["period_closed", "meter_low", "hold_charged"]
 ACTORS = [("system", 0), ("client", 0), ("tok_", 10), ("per_", 16)]  # with the bytes of the id
 BASE32 = "0123456789abcdefghjkmnpqrstvwxyz"

@@ -119,6 +119,7 @@ EXPECTED = [
     Expected("not later", "extend_license", "expires_at", "^the license('s term| already ends| never ends)"),
     Expected("no end", "extend_license", "by", "give it an end date$"),
     Expected("unknown name", "set_time_zone", "time_zone", "^no time zone has this name"),
+    Expected("cannot pause", "*_plan", "idle_seconds", "so it cannot pause$|^give at least the heartbeat"),
     Expected("one of two", "deactivate_machine", "activation", "^give either this or"),
     # The valid names of units, counted features and groups depend on the plan and the rules.
     Expected("unknown unit", "*", "*", "has no unit|has no units|^a name has 1 to 40 of"),
