@@ -15,8 +15,8 @@ from fastapi import Depends, FastAPI, HTTPException, Request, Response
 from llm_abstractions.errors import ProviderError
 from orchestration import product, settings
 from orchestration.command_router import Command, UnknownCommand
+from orchestration.credits import NoCredits
 from orchestration.library import Library
-from orchestration.licensed_work import NoCredits
 from orchestration.orchestrator import ProjectOrchestrator
 from orchestration.places import project_name, state_home
 from orchestration.seat_keeper import NoSeat

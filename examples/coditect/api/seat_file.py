@@ -19,7 +19,8 @@ class State:
     detail: str = "Asking for a license seat…"
     excluded: str = ""
     warning: str = ""
-    has_credits: bool = False
+    credits: str = ""
+    """How to reach the credits, if the plan has any."""
 
 
 class SeatFile:

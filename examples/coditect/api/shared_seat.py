@@ -27,6 +27,7 @@ from filelock import FileLock, Timeout
 from usher_client import Seat, SessionRevoked
 
 from orchestration import seat_words, signals
+from orchestration.credits import Credits
 from orchestration.patience import Say
 from orchestration.places import private_folder, state_home
 from orchestration.seat_keeper import NoSeat, SeatKeeper
@@ -34,6 +35,7 @@ from orchestration.tiers import Feature, NotInPlan, refusal
 from orchestration.tools.writing import replace
 
 from .seat_file import SeatFile, State
+from .shared_credits import CreditsServer, SharedCredits
 
 TURN_SECONDS = 0.5
 """How often a worker looks for the lock, and how soon it ends when its server is gone."""
@@ -62,7 +64,7 @@ class SharedSeat(SeatKeeper):
         self._recording = threading.Lock()
         self._writing = threading.Lock()
         self._has_lock = False
-        self._own = SeatKeeper(environment)
+        self._credits: CreditsServer | None = None
         self._recorded: Seat | None = None
         self._ended = threading.Event()
         self._turn = threading.Thread(target=self._take_turn, name="shared-seat", daemon=True)
@@ -92,14 +94,12 @@ class SharedSeat(SeatKeeper):
         if not state.licensed:
             raise NoSeat(state.detail)
 
-    def spender(self) -> Seat | None:
-        """Credits are spent through a session, so another worker opens its own. It shares this computer's seat."""
+    def credits(self) -> Credits | None:
+        """The credits of the worker with the lock."""
         if self._has_lock:
-            return super().spender()
-        if not self._file.read().has_credits:
-            return None
-        self._own.require()
-        return self._own.spender()
+            return super().credits()
+        contact = self._file.read().credits
+        return SharedCredits(contact) if contact else None
 
     def allow_request(self) -> None:
         """A person wants a seat again. The worker with the lock requests it in its next turn."""
@@ -113,7 +113,6 @@ class SharedSeat(SeatKeeper):
         """The worker ends: give the seat back if it is here."""
         self._ended.set()
         self._turn.join()
-        self._own.release()
 
     def _forget_killed_server(self) -> None:
         """Remove a state file whose writer was killed. The next server can have the same name.
@@ -200,7 +199,11 @@ class SharedSeat(SeatKeeper):
         self._record_revocation()  # First, so that `allow_request` works as soon as a caller sees the state.
         excluded = refusal(Feature.REST_API, self, self._environment) or ("" if self.entitled else self._excluded)
         detail = seat_words.lost(SessionRevoked(""), self.way_on) if self._is_blocked() else self.sentence()
-        self._file.write(State(self.entitled, detail, excluded, super().warning(), super().spender() is not None))
+        contact = ""
+        if super().credits() is not None:
+            self._credits = self._credits or CreditsServer(super().credits)
+            contact = self._credits.contact
+        self._file.write(State(self.entitled, detail, excluded, super().warning(), contact))
 
 
 def _take(file: Path) -> bool:

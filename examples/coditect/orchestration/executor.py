@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from llm_abstractions.conversation import ToolCall, ToolResult, ToolSpec
 
 from .allowance import covers
+from .seat_keeper import NoSeat
 from .surface import Consent, Surface
 from .tools.tool import Plan, Tool, ToolError
 
@@ -62,6 +63,9 @@ class Executor:
             with self._working():
                 self._surface.begins(plan, limits.agent)
                 output = tool.run(call.arguments)
+        except NoSeat:
+            self._surface.ends(plan, "Not run, because there is no license seat.", failed=True)
+            raise
         except (ToolError, OSError, ValueError) as error:
             self._surface.ends(plan, str(error), failed=True)
             return _result(call, str(error), failed=True)

@@ -6,27 +6,19 @@ All of it is off unless the plan has an idle time, a meter `tokens`, or borrowin
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Iterator, Mapping
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
 
 from llm_abstractions.conversation import Answer, Question, UserTurn
 
 from . import product
-from .loop import OverBudget
+from .credits import METER
 from .patience import Say, announced_wait
-from .seat_keeper import ACQUIRE_SECONDS, METER, NoSeat, SeatKeeper
-
-if TYPE_CHECKING:
-    from usher_client import Seat
+from .seat_keeper import ACQUIRE_SECONDS, NoSeat, SeatKeeper
 
 # Set aside for an answer, beside its question. The real cost counts afterwards.
 ANSWER_TOKENS = 2_000
 CHARACTERS_PER_TOKEN = 4
-
-
-class NoCredits(OverBudget):
-    """The license's token credits cannot pay for the next answer. The message says how to get more."""
 
 
 class LicensedWork:
@@ -67,43 +59,25 @@ class LicensedWork:
         self, ask: Callable[[Question], Iterator[str | Answer]], question: Question
     ) -> Generator[str | Answer, None, None]:
         """Stream one answer, and charge it. One that is stopped or cut off costs what has arrived."""
-        from usher_client import UsherError
-
-        from . import seat_words
-
-        with self.block(), ExitStack() as stack:
-            seat = self._keeper.spender()
-            if seat is None:
+        with self.block():
+            paid_by = self._keeper.credits()
+            if paid_by is None:
                 yield from ask(question)
                 return
-            read, written, cost = _characters(question), 0, 0
-            reserved = read // CHARACTERS_PER_TOKEN + ANSWER_TOKENS
-            try:
-                reservation = stack.enter_context(seat.reserve(METER, reserved))
-            except UsherError as error:
-                raise NoCredits(seat_words.no_credits(error, self._shop())) from None
-            stack.callback(lambda: reservation.used(cost - _spend_beyond(seat, cost, 2 * reserved)))
-            for piece in ask(question):
-                if isinstance(piece, Answer):
-                    cost = piece.usage.total_input + piece.usage.output or cost
-                else:
-                    written += len(piece)
-                    cost = (read + written) // CHARACTERS_PER_TOKEN
-                yield piece
+            read, written = _characters(question), 0
+            with paid_by.paying(read // CHARACTERS_PER_TOKEN + ANSWER_TOKENS) as bill:
+                for piece in ask(question):
+                    if isinstance(piece, Answer):
+                        bill.tokens = piece.usage.total_input + piece.usage.output or bill.tokens
+                    else:
+                        written += len(piece)
+                        bill.tokens = (read + written) // CHARACTERS_PER_TOKEN
+                    yield piece
 
     def balance(self) -> str:
         """The credits that are left, and where to buy more; an empty text if the plan has none."""
-        from usher_client import UsherError
-
-        from . import seat_words
-
-        seat = self._keeper.spender()
-        if seat is None:
-            return ""
-        try:
-            return seat_words.credits(seat.meter(METER), datetime.now(UTC), self._shop())
-        except UsherError:
-            return "Token credits: the balance is shown after the next answer from the license server."
+        paid_by = self._keeper.credits()
+        return "" if paid_by is None else paid_by.balance()
 
     def borrow(self, days: str) -> str:
         """Borrow the seat for this many days; the result in one or two sentences."""
@@ -144,21 +118,6 @@ class LicensedWork:
             return "No seat is borrowed."
         self._keeper.renew(self._say)
         return f"The borrowed seat is returned. {self._keeper.sentence()}"
-
-    def _shop(self) -> str:
-        seat = self._keeper.seat
-        return (seat and seat.renewal_url) or product.upgrade_url(self._environment)
-
-
-def _spend_beyond(seat: Seat, cost: int, most: int) -> int:
-    """Spend the part of a long answer that its reservation cannot count; how much that was."""
-    from usher_client import UsherError
-
-    if cost > most:
-        with suppress(UsherError):
-            seat.spend(METER, cost - most)
-            return cost - most
-    return 0
 
 
 def _characters(question: Question) -> int:

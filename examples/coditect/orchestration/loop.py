@@ -41,10 +41,6 @@ _NEVER_FITS = (
 )
 
 
-class OverBudget(Exception):
-    """The session has cost what the user set as its limit."""
-
-
 class Talk(Protocol):
     """The conversation so far; `turn` adds to it."""
 

@@ -7,6 +7,10 @@ import math
 from llm_abstractions.conversation import Usage
 
 
+class OverBudget(Exception):
+    """The session has cost what the user set as its limit."""
+
+
 def dollars(amount: float | None) -> str:
     """An estimate with as many digits as it has worth."""
     if amount is None:

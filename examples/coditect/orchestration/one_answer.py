@@ -9,7 +9,7 @@ from usher_client import ConnectionFailed, LimitReached, Refused
 from llm_abstractions.errors import ProviderError
 
 from .command_router import UnknownCommand
-from .loop import OverBudget
+from .money import OverBudget
 from .orchestrator import ProjectOrchestrator
 from .plain import PlainSurface
 from .seat_keeper import NoSeat, SeatKeeper

@@ -22,7 +22,8 @@ from .insertions import insert
 from .instructions import hint, system_prompt
 from .library import Library
 from .licensed_work import LicensedWork
-from .loop import Loop, OverBudget
+from .loop import Loop
+from .money import OverBudget
 from .places import sessions_folder, settings_home
 from .plain import PlainSurface
 from .seat_keeper import SeatKeeper

@@ -19,6 +19,7 @@ from .patience import Say, announced_wait
 if TYPE_CHECKING:
     from usher_client import Seat, StateChange, UsherError
 
+    from .credits import Credits
     from .seat_words import Renewal
 
 # After this time a start uses its stored token, if it has one.
@@ -29,7 +30,6 @@ ACQUIRE_SECONDS = 8.0
 ONE_ROUND_SECONDS = 0.001
 RELEASE_SECONDS = 2.0
 FREE_PLAN = "free"
-METER = "tokens"
 LONGEST_QUEUE_SECONDS = 30 * 86_400.0  # The SDK's limit.
 
 
@@ -118,9 +118,14 @@ class SeatKeeper:
         """The SDK's seat, for its entitlements and dates."""
         return self._seat
 
-    def spender(self) -> Seat | None:
-        """The seat that pays for answers, if the plan has token credits."""
-        return self._seat if self._seat is not None and METER in self._seat.meters else None
+    def credits(self) -> Credits | None:
+        """What pays for answers, if the plan has token credits."""
+        from .credits import METER, SeatCredits
+
+        seat = self._seat
+        if seat is None or METER not in seat.meters:
+            return None
+        return SeatCredits(seat, seat.renewal_url or product.upgrade_url(self._environment))
 
     @property
     def revoked(self) -> bool:

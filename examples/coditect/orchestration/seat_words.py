@@ -246,7 +246,7 @@ def no_credits(error: UsherError, shop: str) -> str:
     if isinstance(error, ConnectionFailed):
         return (
             "This CODITECT has too few token credits to answer without the license server. Close any other CODITECT on "
-            "this computer, which may hold them. Or connect, and return a borrowed seat with /borrow off."
+            "this computer, which may hold them. Or connect, and on a borrowed seat, get more with /borrow."
         )
     return f"The answer cannot be charged to your token credits. {calm(error)}"
 

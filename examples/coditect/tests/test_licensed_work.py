@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
@@ -11,11 +12,13 @@ import pytest
 import usher_client
 from usher_client.testing import FakeUsher, eventually
 
+from api.shared_seat import SharedSeat
 from llm_abstractions.errors import AnswerCut
-from orchestration.licensed_work import NoCredits
+from orchestration.credits import NoCredits
 from orchestration.orchestrator import ProjectOrchestrator
 from orchestration.seat_keeper import NoSeat
-from stand_ins import Reply, StandIn
+from orchestration.surface import Consent
+from stand_ins import Call, Reply, StandIn
 
 from .conftest import Make
 from .nodes import Nodes, nodes
@@ -40,10 +43,13 @@ class User:
     def buys(self, code: str, **terms: Any) -> dict[str, Any]:
         return self._running.license(plan=self._running.add_plan(code=code, name=code, **TERMS, **terms))
 
-    def starts(self, sold: dict[str, Any], model: StandIn, *urls: str, machine: str = "laptop-of-ada") -> Any:
-        settings = {**model.environment("claude"), **self._running.environment(sold["license_key"], machine, *urls)}
-        for name, value in settings.items():
+    def configures(self, sold: dict[str, Any], model: StandIn, *urls: str) -> None:
+        licensing = self._running.environment(sold["license_key"], "laptop-of-ada", *urls)
+        for name, value in {**model.environment("claude"), **licensing}.items():
             self._patch.setenv(name, value)
+
+    def starts(self, sold: dict[str, Any], model: StandIn, *urls: str) -> Any:
+        self.configures(sold, model, *urls)
         one = ProjectOrchestrator(self._project, surface=Recorder(), environment=dict(os.environ))
         one.seat.require()
         return one
@@ -54,8 +60,12 @@ def user(running: Nodes, project: Path, monkeypatch: pytest.MonkeyPatch) -> User
     return User(running, project, monkeypatch)
 
 
+def meter(running: Nodes, sold: dict[str, Any]) -> dict[str, Any]:
+    return dict(running.cluster.must("GET", f"/licenses/{sold['id']}/meters")["items"][0])
+
+
 def used(running: Nodes, sold: dict[str, Any]) -> int:
-    return int(running.cluster.must("GET", f"/licenses/{sold['id']}/meters")["items"][0]["used"])
+    return int(meter(running, sold)["used"])
 
 
 def test_answers_spend_credits_until_too_few_are_left(user: User, running: Nodes) -> None:
@@ -77,6 +87,25 @@ def test_answers_spend_credits_until_too_few_are_left(user: User, running: Nodes
         with pytest.raises(NoCredits, match="Buy more at http"):
             one.ask("More")
         assert len(model.questions) == 3
+
+
+def test_any_worker_of_a_server_spends_the_last_credits(user: User, running: Nodes, project: Path) -> None:
+    sold = user.buys("workers", meters={"tokens": {"allowance": 30_000, "period": "month", "offline": 30_000}})
+    with StandIn([Reply("One.")]) as model:
+        user.configures(sold, model)
+        first, second = SharedSeat(os.environ), SharedSeat(os.environ)
+        first.begin()
+        try:
+            eventually(lambda: first.standing()[0] and meter(running, sold)["held"] == 15_000)
+            request = ProjectOrchestrator(project, surface=Recorder(), seat=second)
+            assert request.ask("Count") == "One."
+            assert request.work.balance().startswith("Token credits: 28,750 left, 1,250 used.")
+            assert first.seat is not None
+            first.seat.spend("tokens", 28_000)
+            with pytest.raises(NoCredits, match="Buy more at http"):
+                request.ask("More")
+        finally:
+            first.end()
 
 
 def test_without_a_meter_an_answer_makes_no_call(make: Make, usher: FakeUsher) -> None:
@@ -105,6 +134,31 @@ def test_the_seat_pauses_while_the_user_is_away(user: User, running: Nodes) -> N
             ada.seat.ask_again()
             assert "is in use" in ada.seat.sentence()
         assert ada.ask("Go on") == "Two."
+
+
+def test_a_step_that_was_approved_without_a_seat_is_reported_as_not_run(
+    user: User, running: Nodes, project: Path
+) -> None:
+    sold = user.buys("consenting", idle_seconds=1)
+    other: dict[str, Any] = {
+        "hardware_id": "laptop-of-bob",
+        "root": running.cluster.root_file,
+        "url": running.cluster.urls,
+    }
+    write = Reply(calls=(Call("Write", {"file_path": "notes.txt", "content": "Hello"}),))
+    with StandIn([write]) as model, ExitStack() as bob:
+        ada = user.starts(sold, model)
+
+        def late(*_: object) -> Consent:
+            eventually(lambda: running.seats_in_use(sold["id"]) == 0)
+            bob.enter_context(usher_client.seat(sold["license_key"], **other))
+            return Consent.ONCE
+
+        ada.surface.consent = late
+        with pytest.raises(NoSeat, match="is in use"):
+            ada.ask("Write")
+    assert ada.surface.notices == ["Not run, because there is no license seat."]
+    assert not (project / "notes.txt").exists()
 
 
 def test_a_borrowed_seat_works_without_a_server_and_can_be_returned(user: User, running: Nodes) -> None:

@@ -17,7 +17,7 @@ from llm_abstractions.errors import AnswerCut, ProviderError
 from orchestration import export, one_answer
 from orchestration.in_use import InUse
 from orchestration.library import Library
-from orchestration.loop import OverBudget
+from orchestration.money import OverBudget
 from orchestration.orchestrator import ProjectOrchestrator
 from orchestration.plain import PlainSurface
 from orchestration.surface import Consent

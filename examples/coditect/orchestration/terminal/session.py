@@ -24,7 +24,7 @@ from llm_abstractions.errors import ProviderError
 
 from .. import money, product, signals
 from ..command_router import UnknownCommand
-from ..loop import OverBudget
+from ..money import OverBudget
 from ..places import private_folder, state_home
 from ..seat_keeper import NoSeat
 from ..state_manager import read
@@ -42,6 +42,7 @@ if TYPE_CHECKING:
 
 _WAY_ON = "You can still read, search, export and change settings. /license requests a new one."
 _NOT_SENT = "Your question was not sent. /retry sends it."
+_NOT_FINISHED = "The work has stopped. /retry continues it."
 _NOT_SAVED = "This session is not saved. /export FILE writes it to another disk."
 
 
@@ -190,9 +191,7 @@ class TerminalSession:
             self._builtins.unsent = earlier
             raise
         except NoSeat as error:
-            if len(turns) > before:
-                raise
-            raise NoSeat(f"{error} {_NOT_SENT}") from None
+            raise NoSeat(f"{error} {_NOT_FINISHED if len(turns) > before else _NOT_SENT}") from None
         finally:
             if len(turns) > before:
                 self._builtins.unsent = None
