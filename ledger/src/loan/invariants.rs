@@ -41,13 +41,14 @@ pub(crate) fn loans_hold_a_seat(step: Step<'_>) -> Verdict {
 }
 
 /// NeverExpiredEarly: a borrowed session keeps its deadline. Before its token expires, it ends only if the loan is
-/// returned or written off, or if a site's new grant has too few seats even for the loans.
+/// returned, replaced or written off, or if a site's new grant has too few seats even for the loans.
 pub(crate) fn loans_outlast_their_tokens(step: Step<'_>) -> Verdict {
     let has_expired = |it: &Session| it.deadline <= step.after.session_time() && it.grace_until <= step.after.at();
     for before in step.before.loans.iter().filter_map(|no| step.before.sessions.get(no)) {
         let holds = match (step.after.session(before.no), &step.proposal.command) {
             (Some(after), _) => after.deadline == before.deadline && step.after.loan(before.no).is_some(),
             (None, Command::EndLoan { session, .. }) => *session == before.no,
+            (None, _) if is_extended(step, before) => true,
             (None, Command::Tick) if has_expired(before) => true,
             (None, _) if ends_beyond_grant(step) => {
                 has_only_loans(step.after, before.license) || is_beyond_granted_units(step, before.license, before.no)
@@ -59,6 +60,18 @@ pub(crate) fn loans_outlast_their_tokens(step: Step<'_>) -> Verdict {
         })?;
     }
     Ok(())
+}
+
+/// Whether a loan of the same machine has taken the place of `old`, for at least as long.
+fn is_extended(step: Step<'_>, old: &Session) -> bool {
+    let request = step.proposal.command.seat_request();
+    let (Some(request), Outcome::Granted(new)) = (request, &step.applied.outcome) else {
+        return false;
+    };
+    request.replaces == Some(old.no)
+        && step.after.loan(new.session).is_some()
+        && new.fingerprint == old.fingerprint
+        && new.grace_until >= old.grace_until
 }
 
 /// Whether every seat in use of a pool is borrowed.

@@ -1,7 +1,7 @@
 //! Borrowed seats: sessions whose token lasts until a date and needs no heartbeats.
 //!
 //! Suspending or revoking a license leaves its loans in place, because the borrowing machines would not learn of the
-//! change. A loan ends early only if it is returned or written off, or if a site's new grant has no seat for it.
+//! change. A loan ends early only if it is returned, replaced or written off, or if a site's new grant has no seat for it.
 
 mod types;
 

@@ -6,7 +6,7 @@ use usher_client::{Error, Loan, Options, Seat};
 
 use crate::notice::remark;
 
-/// A seat has at most eight loans at a time, so a loan is extended only after this part of a day for each of its days.
+/// Most starts on a loan make no call: it is extended only after this part of a day for each of its days.
 const EXTENDED_AFTER: Duration = Duration::from_hours(3);
 
 /// Borrows the seat, or extends its loan. A loan that cannot be extended, as on the trip itself, is used as it is.
@@ -16,8 +16,7 @@ pub(crate) fn borrow(options: &Options, seat: &Seat, days: u32) -> Result<Loan, 
         return seat.borrow(days);
     };
     let is_recent = current.until + EXTENDED_AFTER * days >= SystemTime::now() + Duration::from_hours(24) * days;
-    // A second loan of units would hold them twice.
-    if is_recent || !seat.units().is_empty() {
+    if is_recent {
         return Ok(current);
     }
     Ok(seat.borrow(days).unwrap_or_else(|error| {

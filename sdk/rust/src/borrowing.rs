@@ -180,11 +180,23 @@ impl Borrowing {
         }
         // A loan has no secret session id, because it makes no calls.
         answer["session_id"] = crate::allowance::BORROWED.into();
-        self.store(self.identity.verifier.verify(Signed::from_answer(&answer)?, now.wall)?)
+        let allowance = self.identity.verifier.verify(Signed::from_answer(&answer)?, now.wall)?;
+        self.store(allowance, None)
     }
 
-    /// Stores the verified token of a loan, if it is valid now and answers the open request.
-    pub(crate) fn store(&self, allowance: Allowance) -> Result<Loan, Error> {
+    /// The return code of a held loan.
+    pub(crate) fn code_of(&self, loan: &str) -> Result<Option<String>, Error> {
+        Ok(self
+            .files()
+            .codes()?
+            .held
+            .into_iter()
+            .find(|code| session(code) == loan))
+    }
+
+    /// Stores the verified token of a loan, if it is valid now and answers the open request. Deletes the loan with the
+    /// code `replaced`.
+    pub(crate) fn store(&self, allowance: Allowance, replaced: Option<&str>) -> Result<Loan, Error> {
         let (now, own) = (self.clock.now(), self.files());
         let codes = own.codes()?;
         check_times(
@@ -220,7 +232,7 @@ impl Borrowing {
         let held: Vec<String> = codes
             .held
             .into_iter()
-            .filter(|code| ended.iter().all(|loan| loan.code != *code))
+            .filter(|code| replaced != Some(code) && ended.iter().all(|loan| loan.code != *code))
             .collect();
         let home = held.is_empty().then(|| self.home(&own, &loan.product)).flatten();
         let files = home.as_ref().unwrap_or(&own);

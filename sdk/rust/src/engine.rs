@@ -343,9 +343,12 @@ impl Engine {
 
     fn woke(&mut self, is_asked: bool) -> Vec<Action> {
         let now = self.shared.clock.now();
+        let (is_working, seat) = (self.pause_in(&now) > 0.0, self.protocol.standing());
+        // Another program may have borrowed the seat since the last call.
+        let is_due = seat.phase == Phase::Holding && self.protocol.call_in(&now) <= 0.0;
         // After a sleep beyond the idle time, nobody needs the seat that a call would take.
-        if is_asked && (self.pause_in(&now) > 0.0 || self.protocol.standing().life_left(&now) > 0.0) {
-            if self.protocol.standing().phase == Phase::Paused {
+        if (is_due && is_working) || (is_asked && (is_working || seat.life_left(&now) > 0.0)) {
+            if seat.phase == Phase::Paused {
                 self.open_state_file();
             }
             let loan = self.loans.as_mut().and_then(|loans| loans.latest(&self.shared.clock));

@@ -3,6 +3,7 @@
 //! Only an answer in usher's own format counts. A captive portal's page, a proxy's 404 or a truncated answer is a
 //! missed call and never a refusal, so a hotel's Wi-Fi login page cannot end a seat.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::net::TcpStream;
 use std::time::Duration;
@@ -33,8 +34,15 @@ pub(crate) struct Exchange {
     /// The servers whose last call failed with an error that is not retryable.
     pub(crate) stuck: BTreeSet<usize>,
     pub(crate) ids: RequestIds,
-    /// The machine's request and the days, if the acquires ask for a loan. A grant then has the loan's token.
-    pub(crate) loan: Option<(String, u32)>,
+    /// Set if the acquires ask for a loan. A grant then has the loan's token.
+    pub(crate) loan: Option<WantedLoan>,
+}
+
+pub(crate) struct WantedLoan {
+    /// The members of the request beside `seat`.
+    pub(crate) members: Value,
+    /// Whether the answer says that the extended loan has ended.
+    pub(crate) has_replaced: Cell<bool>,
 }
 
 /// The request ids of one acquire, for each user token that it tries.
@@ -136,9 +144,10 @@ impl Exchange {
                 let request_id = self.ids.of(request_id, user_token);
                 let body = self.acquire(&request_id, replaces.as_deref(), user_token);
                 match &self.loan {
-                    Some((request, days)) => {
-                        let body = json!({"seat": body, "request": request, "days": days});
-                        (Method::POST, "/api/v1/licenses/borrow", body)
+                    Some(loan) => {
+                        let mut members = loan.members.clone();
+                        members["seat"] = body;
+                        (Method::POST, "/api/v1/licenses/borrow", members)
                     }
                     None => (Method::POST, "/api/v1/licenses/acquire", body),
                 }
@@ -255,7 +264,10 @@ impl Exchange {
     }
 
     fn granted(&self, call: &Call, response: &Response) -> Result<Outcome, Missed> {
-        let file = self.loan.as_ref().map(|_| loan_file(&response.json));
+        let file = self.loan.as_ref().map(|loan| {
+            loan.has_replaced.set(response.json["replaced"] == true);
+            loan_file(&response.json)
+        });
         let verified = Signed::from_answer(file.as_ref().unwrap_or(&response.json))
             .and_then(|signed| self.verifier.verify(signed, self.clock.now().wall));
         let allowance = verified
@@ -282,12 +294,11 @@ impl Exchange {
     }
 }
 
-/// The token file in the answer for a loan, with the members that an acquire's answer has beside it.
+/// The token file in the answer for a loan, as the answer of an acquire.
 fn loan_file(answer: &Value) -> Value {
     let mut file: Map<String, Value> =
         serde_json::from_str(answer["file"].as_str().unwrap_or_default()).unwrap_or_default();
     file.insert("session_id".to_owned(), BORROWED.into());
-    file.insert("meters".to_owned(), answer["meters"].clone());
     file.into()
 }
 

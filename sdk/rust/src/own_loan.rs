@@ -1,13 +1,16 @@
 //! Turns the running session into a loan. `sdk/spec/idle.md` has the rules.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::time::Duration;
+
+use serde_json::{Value, json};
 
 use crate::allowance::{Allowance, BORROWED};
 use crate::borrowing::Loan;
 use crate::digest::{hex, random};
 use crate::error::Error;
-use crate::exchange::{Exchange, Reply, RequestIds};
+use crate::exchange::{Exchange, Reply, RequestIds, WantedLoan};
 use crate::identity::Identity;
 use crate::net::attempt_timeout;
 use crate::protocol::{Call, Outcome, Request};
@@ -29,14 +32,19 @@ impl Seat {
         }
         let (_working, shared) = (self.block(false)?, self.shared().ok_or_else(Error::no_seat)?);
         let borrowing = self.options.borrowing()?;
-        let wanted = (borrowing.request()?, days);
-        self.take_offline_amounts();
+        let mut members = json!({"request": borrowing.request()?, "days": days});
+        let extended = self.session().map(|running| borrowing.code_of(&running));
+        let extended = extended.transpose()?.flatten();
+        if let Some(code) = &extended {
+            members["extends"] = code.as_str().into();
+        }
+        (self.meters).refill_for_loan(|| self.meter_names().iter().for_each(|name| _ = self.meter(name)));
         let instance = shared.file().instance.clone();
-        let allowance = (self.options)
-            .with_settings(|settings| self.ask_for_loan(settings, &borrowing.identity, &instance, wanted))?;
+        let (allowance, has_replaced) = (self.options)
+            .with_settings(|settings| self.ask_for_loan(settings, &borrowing.identity, &instance, members))?;
         let meters = allowance.signed.display.meters.clone().into_keys();
         let stored = borrowing
-            .store(allowance)
+            .store(allowance, extended.as_deref().filter(|_| has_replaced))
             .map_err(|error| self.prefix.in_error(error))?;
         let mut loan = borrowing.current()?.unwrap_or(stored);
         shared.ask(Duration::MAX);
@@ -45,22 +53,15 @@ impl Seat {
         Ok(loan)
     }
 
-    fn take_offline_amounts(&self) {
-        self.meters.stop_holding_ahead();
-        self.meters.refill();
-        for name in self.meter_names() {
-            let _ = self.meter(&name);
-        }
-    }
-
-    /// Asks each server once. The request is stored, so a repetition gets the same loan.
+    /// Asks each server once. The request is stored, so a repetition gets the same loan. Also returns whether it has
+    /// replaced the running one.
     fn ask_for_loan(
         &self,
         settings: &Settings,
         identity: &Identity,
         instance: &str,
-        wanted: (String, u32),
-    ) -> Result<Allowance, Error> {
+        members: Value,
+    ) -> Result<(Allowance, bool), Error> {
         let mut transport = settings.transport()?;
         transport.hardware_hash.clone_from(&identity.machine.hardware_hash);
         let (first, servers) = (transport.current(), transport.servers.len());
@@ -75,7 +76,10 @@ impl Seat {
             clock: settings.clock(),
             stuck: BTreeSet::new(),
             ids: RequestIds::default(),
-            loan: Some(wanted),
+            loan: Some(WantedLoan {
+                members,
+                has_replaced: Cell::default(),
+            }),
             transport,
         };
         let session = self
@@ -96,7 +100,9 @@ impl Seat {
                 timeout: attempt_timeout(timeout, asked < servers).as_secs_f64(),
             };
             match exchange.make(&call, &|_| true) {
-                Reply::Session(Outcome::Granted { allowance, .. }) => return Ok(*allowance),
+                Reply::Session(Outcome::Granted { allowance, .. }) => {
+                    return Ok((*allowance, exchange.loan.is_some_and(|loan| loan.has_replaced.get())));
+                }
                 Reply::Session(Outcome::Denied(refusal)) => return Err(refusal),
                 Reply::Session(Outcome::Missed(attempt)) => {
                     maybe_sent |= attempt.maybe_sent;

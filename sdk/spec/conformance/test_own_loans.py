@@ -66,10 +66,51 @@ def test_borrowing_again_extends_the_loan(sdk: Sdk, machine: Machine, vendor: Ve
     program = machine.run(sdk).acquire()
     program.do("borrow", 1)
     assert "7 days" in program.error("borrow", 8)["message"]
-    longer = program.do("borrow", 7)["session"]
-    assert program.do("borrow", 2)["session"] == longer
+    program.do("borrow", 7)
+    program.do("borrow", 2)
     machine.advance(6 * DAY)
     assert program.state() == "active"
+
+
+def test_an_extension_takes_the_place_of_a_loan_with_all_units(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    sold = sell(vendor, machine, "--unit", "cores=8")
+    program = machine.run(sdk, use="cores=8").acquire()
+    loans = [program.do("borrow", days)["session"] for days in (1, 3, 2)]
+    assert (sessions(vendor, sold), program.seat["session"]) == (loans[-1:], loans[-1])
+    machine.advance(2.5 * DAY)
+    assert program.state() == "active"
+    program.release()
+    assert len(program.do("borrow-return")["codes"]) == 1
+
+
+def test_borrowing_again_refills_the_offline_amounts(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    sold = sell(vendor, machine, "--meter", "pages=500/month,offline=100")
+    program = machine.run(sdk).acquire()
+    program.do("borrow", 1)
+    program.do("spend", "pages", 100)
+    program.release()
+    assert program.acquire().do("borrow", 2)["unavailable_meters"] == []
+    assert booked(vendor, sold, "pages") == (100, 100)
+    program.do("spend", "pages", 100)
+    assert program.error("spend", "pages", 1)["code"] == "CONNECTION_FAILED"
+
+
+def test_a_running_program_continues_on_a_loan_that_another_one_took(
+    sdk: Sdk, machine: Machine, vendor: Vendor
+) -> None:
+    sold = sell(vendor, machine, "--offline", "strict")
+    running = machine.run(sdk).acquire()
+    loan = machine.run(sdk).acquire().do("borrow", 2)["session"]
+    machine.advance(330)
+    until(lambda: running.seat["session"] == loan and sessions(vendor, sold) == [loan], "the change to the loan")
+    machine.advance(DAY)
+    assert running.state() == "active"
+
+
+def test_a_loan_from_a_file_names_all_meters(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    program = machine.run(sdk)
+    program.do("borrow-import", vendor.lend(machine, program, "--meter", "tokens=500/month"))
+    assert program.acquire().seat["meters"] == ["tokens"]
 
 
 def test_a_later_process_extends_the_loan_on_a_plan_that_counts_processes(

@@ -33,6 +33,7 @@ const HOLDS_ON_TRIAL_MAX: usize = 32;
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewHold {
     session_id: Option<SessionSecret>,
+    /// A permit, or the token of a loan.
     permit: Option<Artefact>,
     meter: MeterName,
     /// The hold that was answered with `HOLD_LOST`.
@@ -262,6 +263,7 @@ pub(crate) async fn report_use(
 #[serde(deny_unknown_fields)]
 pub(crate) struct BalanceRequest {
     session_id: Option<SessionSecret>,
+    /// A permit, or the token of a loan.
     permit: Option<Artefact>,
     meter: MeterName,
 }

@@ -36,11 +36,26 @@ impl Seat {
                 let hash = secret.hash();
                 Self::of_session(api, |ledger| ledger.session_by_hash(&hash).and_then(Self::live)).await
             }
-            (None, Some(permit)) => own_permit(api, permit)
-                .and_then(|it| Self::of_permit(&it))
-                .ok_or_else(foreign),
+            (None, Some(permit)) => match own_permit(api, permit) {
+                Some(claims) => Self::of_permit(&claims).ok_or_else(foreign),
+                None => Self::of_loan(api, permit).await,
+            },
             _ => Err(ApiError::field("session_id", "give either this or `permit`")),
         }
+    }
+
+    /// A loan has no secret id, so its token proves it.
+    async fn of_loan(api: &Api, token: &str) -> Result<Self, ApiError> {
+        let seat = Self::of_token(api, token).await?;
+        let is_loan = |no| api.cluster().ledger(|ledger| ledger.loan(no).is_some());
+        matches!(seat.spender, Spender::Session(no) if is_loan(no))
+            .then_some(seat)
+            .ok_or_else(|| {
+                ApiError::field(
+                    "permit",
+                    "this is the token of a session; give its `session_id` instead",
+                )
+            })
     }
 
     /// The seat of the application whose token a backend has received. Only this cluster's own tokens count, because a

@@ -31,7 +31,7 @@ pub(crate) struct Call {
     hardware: HardwareId,
     headers: ClientHeaders,
     client: ClientInfo,
-    replaces: Option<SessionSecret>,
+    replaces: Option<SessionHash>,
     pub(crate) session: SessionId,
     named: Counts,
     address: Address,
@@ -63,7 +63,7 @@ impl Call {
             hardware,
             headers,
             client,
-            replaces: request.replaces,
+            replaces: request.replaces.map(|SessionSecret(secret)| secret.hash()),
             named: request.named.unwrap_or_default().0,
             address,
             session,
@@ -72,7 +72,8 @@ impl Call {
     }
 
     /// Makes this the request for a loan. A loan is never queued.
-    pub(crate) const fn borrow(&mut self, session: SessionHash, until: At) {
+    pub(crate) fn borrow(&mut self, session: SessionHash, until: At, extends: Option<SessionHash>) {
+        self.replaces = extends.or(self.replaces);
         self.loan = Some((session, until));
         (self.headers.may_wait, self.headers.resumes) = (false, false);
     }
@@ -84,7 +85,7 @@ impl Call {
     /// Finds the session that this acquire replaces. `None` if it is unknown, because it has ended or never existed.
     pub(crate) async fn replaced(&self, api: &Api) -> Result<Option<SessionNo>, ApiError> {
         match &self.replaces {
-            Some(SessionSecret(secret)) => find_session(api, secret).await,
+            Some(hash) => find_session(api, hash).await,
             None => Ok(None),
         }
     }
@@ -111,8 +112,7 @@ impl Call {
         };
         // The session's hash already includes license, hardware, instance and request id, so it is the complete scope.
         let scope = ask.session;
-        let asked = self.replaces.as_ref().map(|SessionSecret(secret)| secret.hash());
-        let mut content = asked.map_or([0; 32], |hash| *hash.as_bytes()).to_vec();
+        let mut content = self.replaces.map_or([0; 32], |hash| *hash.as_bytes()).to_vec();
         let mut user_holder = None;
         let who = match &self.user {
             None => Acquirer::Machine(ask),

@@ -39,7 +39,7 @@ use std::sync::Arc;
 
 use ledger::Ledger;
 use ledger::catalogue::{License, OfflineMode};
-use ledger::id::{LicenseId, Seq, SessionNo};
+use ledger::id::{LicenseId, Seq, SessionHash, SessionNo};
 use ledger::outcome::{Allowance, Rejection};
 use ledger::seat::{SessionState, SessionTerms};
 use ledger::time::{At, Span};
@@ -364,15 +364,14 @@ fn certificate_expired(api: &Api, at: At) -> Option<ApiError> {
 /// Failed lookups do not count towards the rate limit. The 128-bit ids cannot be guessed. Ended sessions are deleted
 /// after ten minutes, so unknown ids usually come from applications that were suspended, possibly many behind one
 /// address.
-async fn find_session(api: &Api, secret: &SessionId) -> Result<Option<SessionNo>, ApiError> {
-    let hash = secret.hash();
-    api.find(|ledger| ledger.session_by_hash(&hash).map(SessionState::no))
+async fn find_session(api: &Api, hash: &SessionHash) -> Result<Option<SessionNo>, ApiError> {
+    api.find(|ledger| ledger.session_by_hash(hash).map(SessionState::no))
         .await
 }
 
 /// Like [`find_session`], for heartbeats. Counts unknown sessions in the metrics.
 async fn find_own_session(api: &Api, secret: &SessionId) -> Result<Option<SessionNo>, ApiError> {
-    let found = find_session(api, secret).await?;
+    let found = find_session(api, &secret.hash()).await?;
     if found.is_none() {
         api.metrics().unknown_session();
     }

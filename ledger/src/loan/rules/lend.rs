@@ -17,7 +17,7 @@ use crate::seat::{EndCause, SeatRequest, Session, Until};
 use crate::time::{At, Span};
 use crate::validate;
 
-/// The maximum number of loans on one seat. Each extension is a new loan, and the earlier loans stay until they expire.
+/// The maximum number of loans on one seat. An extension from a file is a new loan, and the earlier ones stay.
 const LOANS_PER_SEAT_MAX: usize = 8;
 
 impl Ledger {

@@ -38,6 +38,7 @@ impl Ledger {
                 claim.place = self.place_of_holder(request.license, session.holder);
             }
         }
+        claim.replaced = (claim.replaced).or_else(|| self.extended_loan(request, claim.place.holder));
         let after = self.count_own_loans(request.license, Some((claim.place.holder, *request.fingerprint)));
         if after > most as usize {
             return Err(not_allowed(&format!(
@@ -46,6 +47,13 @@ impl Ledger {
             )));
         }
         Ok(claim)
+    }
+
+    /// The loan that a request replaces. The new loan must hold all that a copy of the old token can still use.
+    fn extended_loan(&self, request: &SeatRequest<'_>, holder: HolderKey) -> Option<SessionNo> {
+        let mut lent = self.borrowed_by(request.license, holder);
+        let old = lent.find(|session| Some(session.no) == request.replaces)?;
+        (request.loan >= Some(old.grace_until) && self.was_granted_for(old.no, request.named)).then_some(old.no)
     }
 
     /// How many seats count as borrowed by users themselves.

@@ -177,7 +177,7 @@ impl Ledger {
             None => seat.map(|()| Admitted::Seat(claim)),
         }?;
         if let Some((until, demand)) = loan {
-            self.check_loan_lasts(terms, (claim.place.holder, until), demand.as_ref())?;
+            self.check_loan_lasts(terms, (claim, until), demand.as_ref())?;
         }
         Ok(admitted)
     }

@@ -5,9 +5,10 @@ use std::cmp::Reverse;
 
 use crate::activation::{Activation, OVER_SEATS_FOR};
 use crate::catalogue::ResolvedLicense;
-use crate::id::{HolderKey, LicenseId};
+use crate::id::LicenseId;
 use crate::ledger::Ledger;
 use crate::outcome::Rejection;
+use crate::seat::rules::machine::Claim;
 use crate::sharing::state::tallies::{Bucket, Tallies};
 use crate::sharing::{Charge, Counter, Counting, Demand};
 use crate::site::Allotment;
@@ -49,7 +50,7 @@ impl Ledger {
     pub(crate) fn check_loan_lasts(
         &self,
         terms: ResolvedLicense<'_>,
-        (holder, until): (HolderKey, At),
+        (claim, until): (Claim, At),
         demand: Option<&Demand>,
     ) -> Result<(), Rejection> {
         if !self.supports(Feature::LastingSeats) {
@@ -63,11 +64,11 @@ impl Ledger {
             if reductions.is_empty() {
                 continue;
             }
-            let loans = self.loans_of(terms.license.id, None);
+            let loans = (self.loans_of(terms.license.id, None)).filter(|loan| Some(loan.session) != claim.replaced);
             let mut sessions: Vec<_> = loans.filter_map(|loan| self.session(loan.session)).collect();
             sessions.sort_by_key(|session| session.grace_until);
             let mut held = Tallies::default();
-            held.add(holder, own);
+            held.add(claim.place.holder, own);
             for Reduction { at, left } in reductions {
                 while let Some(session) = sessions.pop_if(|session| session.grace_until > at) {
                     let charge = match own.counter {

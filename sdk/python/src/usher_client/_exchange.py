@@ -86,15 +86,16 @@ class Exchange:
         self._has_spare = False
         self._ids = _RequestIds("")
         # The members that make an acquire the request for a loan.
-        self._loan: Optional[Dict[str, Any]] = None
+        self._loan: Optional[Mapping[str, Any]] = None
+        self.has_replaced_loan = False
 
     def with_transport(self, transport: Transport) -> Exchange:
         """Return an exchange for another thread."""
         return Exchange(transport, self._identity, self._verifier, self._clock)
 
-    def borrow(self, call: Call, request: str, days: int) -> Union[Outcome, Permitted]:
+    def borrow(self, call: Call, wanted: Mapping[str, Any]) -> Union[Outcome, Permitted]:
         """Send an acquire as the request for a loan. The allowance of a grant is that of the loan's file."""
-        self._loan = {"request": request, "days": days}
+        self._loan = wanted
         return self.make(call, lambda: True)
 
     def make(self, call: Call, may_send: Callable[[], bool], *, has_spare: bool = False) -> Union[Outcome, Permitted]:
@@ -195,7 +196,8 @@ class Exchange:
             return outcome_of_problem(error)
         if self._loan is not None:
             file = _json_object(str(answer.get("file")).encode()) or {}
-            answer = {**file, "session_id": BORROWED, "meters": answer.get("meters")}
+            self.has_replaced_loan = answer.get("replaced") is True
+            answer = {**file, "session_id": BORROWED}
         return self._judge_success(call, answer, self._transport.index_of(response.leader))
 
     def _judge_success(self, call: Call, answer: Mapping[str, Any], leader: Optional[int]) -> Union[Outcome, Permitted]:

@@ -116,7 +116,11 @@ class Loans:
             Allowance.from_answer({**answer, "session_id": BORROWED}, self._verifier, self._clock.now().wall)
         )
 
-    def _store(self, allowance: Allowance) -> Loan:
+    def _code_of(self, session: str) -> Optional[str]:
+        """Return the return code of a held loan."""
+        return next((code for code in self._files.codes().held if _session(code) == session), None)
+
+    def _store(self, allowance: Allowance, replaced: Optional[str] = None) -> Loan:
         now, codes = self._clock.now(), self._files.codes()
         _check_time(allowance.claims.iat, allowance.claims.exp, now.wall, "The loan", "Borrow a seat again.")
         loans, now = self._files.held(self._verifier, self._clock), self._clock.now()
@@ -134,7 +138,7 @@ class Loans:
                 "was returned cannot be imported again: make a new request."
             )
         # Codes of damaged tokens and of other products stay, so that they can still be returned.
-        held = [one for one in codes.held if one not in ended]
+        held = [one for one in codes.held if one not in ended and one != replaced]
         files = self._files if held else self._home(allowance.claims.aud)
         files.save(HeldLoan(code, allowance, HighWaterMark(max(now.wall, allowance.claims.iat), now)))
         if files.load(code, self._verifier, self._clock) is None:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import contextlib
 from dataclasses import replace
-from typing import List
+from typing import Any, List, Mapping, Optional
 
 from ._allowance import BORROWED, Allowance
 from ._clock import Clock
 from ._engine import Engine, new_request_id
 from ._errors import ConfigurationError, UsherError, most_telling
+from ._exchange import Exchange
 from ._loans import NO_DIRECTORY, Loan, Loans
 from ._messages import Call, Denied, Granted, Kind, Missed
 from ._protocol import PASS_OVER_SECONDS
@@ -31,10 +32,13 @@ def borrow(engine: Engine, settings: Settings, clock: Clock, days: int) -> Loan:
     if settings.state_dir is None:
         raise ConfigurationError(NO_DIRECTORY)
     borrowing = Loans(settings.scope, settings.license, settings.machine, settings.verifier, settings.state_dir, clock)
-    request = borrowing.request()
+    wanted = {"request": borrowing.request(), "days": days}
+    running = engine.standing.allowance
+    extended = running and borrowing._code_of(running.claims.sid)
     _take_offline_amounts(engine)
-    allowance = _ask(engine, settings, request, days)
-    stored = borrowing._store(allowance)
+    with contextlib.closing(engine.own_exchange(settings.transport())) as exchange:
+        allowance = _ask(exchange, settings, running, {**wanted, "extends": extended} if extended else wanted)
+    stored = borrowing._store(allowance, replaced=extended if exchange.has_replaced_loan else None)
     loan = borrowing.current() or stored
     engine.use_loans(borrowing._files)
     engine.refresh()
@@ -43,10 +47,14 @@ def borrow(engine: Engine, settings: Settings, clock: Clock, days: int) -> Loan:
 
 
 def _take_offline_amounts(engine: Engine) -> None:
-    engine.prepare_meters(again=True)
-    allowance = engine.standing.allowance
-    for name in (allowance and allowance.display.meters) or ():
-        engine.meters.named(name).report_for_loan()
+    engine.is_borrowing = True
+    try:
+        engine.prepare_meters(again=True)
+        allowance = engine.standing.allowance
+        for name in (allowance and allowance.display.meters) or ():
+            engine.meters.named(name).report_for_loan()
+    finally:
+        engine.is_borrowing = False
 
 
 def _can_spend(engine: Engine, name: str) -> bool:
@@ -56,21 +64,18 @@ def _can_spend(engine: Engine, name: str) -> bool:
         return False
 
 
-def _ask(engine: Engine, settings: Settings, request: str, days: int) -> Allowance:
+def _ask(exchange: Exchange, settings: Settings, running: Optional[Allowance], wanted: Mapping[str, Any]) -> Allowance:
     """Ask each server once. The request is stored, so a repetition gets the same loan."""
-    running = engine.standing.allowance
     missed: List[Missed] = []
     replaces = None if running is None or running.session_id == BORROWED else running.session_id
-    with contextlib.closing(engine.own_exchange(settings.transport())) as exchange:
-        for server, timeout in exchange.choice.round(settings.timeout, PASS_OVER_SECONDS):
-            call = Call(Kind.ACQUIRE, server, timeout, new_request_id(), replaces=replaces)
-            outcome = exchange.borrow(call, request, days)
-            if isinstance(outcome, Granted):
-                return outcome.allowance
-            if isinstance(outcome, Denied):
-                raise outcome.error
-            if isinstance(outcome, Missed):
-                missed.append(outcome)
+    for server, timeout in exchange.choice.round(settings.timeout, PASS_OVER_SECONDS):
+        outcome = exchange.borrow(Call(Kind.ACQUIRE, server, timeout, new_request_id(), replaces=replaces), wanted)
+        if isinstance(outcome, Granted):
+            return outcome.allowance
+        if isinstance(outcome, Denied):
+            raise outcome.error
+        if isinstance(outcome, Missed):
+            missed.append(outcome)
     error = most_telling([attempt.error for attempt in missed], missed[-1].error)
     if any(attempt.maybe_sent for attempt in missed):
         error._add(_MAYBE_LENT)

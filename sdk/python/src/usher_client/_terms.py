@@ -99,7 +99,7 @@ class Terms(ABC):
 
     @property
     def meters(self) -> Sequence[str]:
-        """The names of the license's meters, without a call. A loan from a file names only the unlimited ones."""
+        """The names of the license's meters, without a call."""
         granted = self._standing.permit or self._standing.allowance
         if granted is None or not self.state.entitled:
             return ()

@@ -48,7 +48,7 @@ pub(super) fn paused() -> Error {
 pub(super) fn borrowed() -> Error {
     let message =
         "A borrowed seat makes no calls, so it can use only unlimited meters and what this computer already holds.";
-    let error = Error::connection(message).with_remedy("Return the seat.");
+    let error = Error::connection(message).with_remedy("Return the seat, or borrow it again.");
     let words = error.advice();
     error.for_user(words, ErrorAction::Retry)
 }

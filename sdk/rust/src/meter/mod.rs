@@ -71,6 +71,8 @@ struct State {
     is_stalled: bool,
     /// When the waiting thread wakes at the latest.
     wakes_at: f64,
+    /// Whether `borrow` is taking the offline amounts. Only then does a loan call the server.
+    is_borrowing: bool,
     /// The meter of the last round.
     served: String,
     /// The meters whose balance contradicts the claim `unl`.
@@ -113,7 +115,7 @@ impl Seat {
         Ok(Reservation::new(self.meters.clone(), name, taken.slot, amount, working))
     }
 
-    /// The names of the license's meters, without a call. A loan from a file names only the unlimited ones.
+    /// The names of the license's meters, without a call.
     pub fn meter_names(&self) -> Vec<String> {
         let standing = self.standing();
         let terms = SignedTerms::of(&standing).filter(|_| self.state_of(&standing).is_entitled());
@@ -197,7 +199,8 @@ impl Meters {
             self.other_holds.prepare(&standing);
         }
         let is_loan = (standing.token.as_ref()).is_some_and(|token| token.allowance.signed.session_id == BORROWED);
-        let Some(terms) = SignedTerms::of(&standing).filter(|terms| !is_loan && !terms.display.meters.is_empty())
+        let may_call = !is_loan || self.state().is_borrowing;
+        let Some(terms) = SignedTerms::of(&standing).filter(|terms| may_call && !terms.display.meters.is_empty())
         else {
             return;
         };
@@ -225,9 +228,14 @@ impl Meters {
         self.warnings.collect(|| self.prepare());
     }
 
-    /// Lets the next reports return what is held ahead. A loan makes no calls, so it could not.
-    pub(crate) fn stop_holding_ahead(&self) {
+    /// Refills the offline amounts for a loan. The reports that `report` makes return what is held ahead, because a
+    /// loan could not.
+    pub(crate) fn refill_for_loan(self: &Arc<Self>, report: impl FnOnce()) {
+        self.state().is_borrowing = true;
         self.state().accounts.values_mut().for_each(Account::stop_holding_ahead);
+        self.refill();
+        report();
+        self.state().is_borrowing = false;
     }
 
     /// Reports for at most `timeout`, and unlocks the files.

@@ -154,20 +154,23 @@ impl Meters {
 
     fn request(&self, name: &str, call: &Call) -> Result<Value, Error> {
         let is_open = self.state().stage == Stage::Open;
+        let is_borrowing = self.state().is_borrowing;
         let (mut body, standing) = (json!(call), &self.shared.progress().standing);
         if is_open && standing.phase == Phase::Paused && !matches!(call, Call::Report(_)) {
             return Err(errors::paused());
         }
-        let session_id = standing.token.as_ref().map(|token| &token.allowance.signed.session_id);
-        if session_id.is_some_and(|id| id == BORROWED) {
+        let signed = standing.token.as_ref().map(|token| &token.allowance.signed);
+        let loan = signed.filter(|signed| signed.session_id == BORROWED);
+        if loan.is_some() && !is_borrowing {
             return Err(errors::borrowed());
         }
         if matches!(call, Call::Report(_)) {
             return Ok(body);
         }
-        match &standing.permit {
-            Some(held) => body["permit"] = held.permit.text.as_str().into(),
-            None => body["session_id"] = session_id.ok_or_else(Error::released)?.as_str().into(),
+        match (&standing.permit, loan) {
+            (Some(held), _) => body["permit"] = held.permit.text.as_str().into(),
+            (None, Some(loan)) => body["permit"] = loan.token.as_str().into(),
+            (None, None) => body["session_id"] = signed.ok_or_else(Error::released)?.session_id.as_str().into(),
         }
         body["meter"] = name.into();
         Ok(body)

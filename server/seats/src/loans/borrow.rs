@@ -36,7 +36,7 @@ use utoipa::ToSchema;
 
 use super::list::Loan;
 use crate::headers::Protocol;
-use crate::{check_certificate, sign, terms_of};
+use crate::{check_certificate, meters, sign, terms_of};
 use usher_api::http::activation_refusals::client_too_old;
 
 /// A request to borrow a seat.
@@ -259,6 +259,9 @@ pub(super) fn file(api: &Api, protocol: Protocol, allowance: &Allowance) -> Resu
         "plan": {"code": allowance.plan, "name": allowance.plan_name},
         "license": {"id": allowance.license.to_string(), "expires_at": allowance.license_until.map(Timestamp)},
     });
+    if !terms.meters.is_empty() {
+        file["meters"] = json!(meters::shown(&terms.meters));
+    }
     if !terms.units.is_empty() {
         file["units"] = json!(CountsBody(terms.units));
     }

@@ -49,7 +49,7 @@ pub(crate) struct EndedLoan {
     session: id::SessionName,
     /// When the loan ended.
     ended_at: Timestamp,
-    /// Whether the loan was returned. Otherwise it expired, was written off, or ended with a grant.
+    /// Whether the loan was returned or replaced. Otherwise it expired, was written off, or ended with a grant.
     returned: bool,
 }
 
@@ -61,7 +61,7 @@ impl EndedLoan {
         Some(Self {
             session: Id(ended.hash.public()),
             ended_at: Timestamp(ended.ended_at),
-            returned: ended.cause == EndCause::Released,
+            returned: matches!(ended.cause, EndCause::Released | EndCause::Replaced),
         })
     }
 }

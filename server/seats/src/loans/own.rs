@@ -1,12 +1,13 @@
 //! Lets a user borrow a seat with the credentials of an acquire.
 
-use std::collections::BTreeMap;
-
 use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::HeaderMap;
+use ledger::Ledger;
+use ledger::id::SessionHash;
 use ledger::outcome::Outcome;
-use ledger::time::Span;
+use ledger::seat::SessionState;
+use ledger::time::{At, Span};
 use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::lookup_limit::Source;
@@ -16,17 +17,15 @@ use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::text::LoanText;
 use usher_api::http::time::Timestamp;
-use usher_licenses::sessions::codes::MachineRequest;
+use usher_licenses::sessions::codes::{MachineRequest, returned_by};
 use utoipa::ToSchema;
 
 use super::borrow::{check_possible, depends_on_system_user, end_of, file};
 use crate::acquire::Attempt;
 use crate::admission::admit;
 use crate::headers::Protocol;
-use crate::meters::{self, SeatMeter};
 use crate::request::AcquireRequest;
 use crate::state::SeatsApi;
-use crate::terms_of;
 use crate::wants::Address;
 
 /// A user's request to borrow a seat.
@@ -41,6 +40,9 @@ pub(crate) struct OwnLoanRequest {
     /// The length of the loan. It ends earlier if the license does.
     #[schema(minimum = 1, maximum = 365)]
     days: u16,
+    /// The return code of the loan on which the application runs. The new loan ends no earlier. If it has the same units,
+    /// it takes the place of that loan.
+    extends: Option<LoanText>,
 }
 
 /// A seat that its user has borrowed.
@@ -52,9 +54,8 @@ pub(crate) struct OwnLoan {
     until: Timestamp,
     /// The content of the token file.
     file: String,
-    /// The license's meters by name. Missing if it has none.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    meters: BTreeMap<String, SeatMeter>,
+    /// Whether the loan in `extends` has ended. Delete its token if so.
+    replaced: bool,
 }
 
 /// Borrow a seat as its user, if the license's rules allow that. The call takes the headers of an acquire. Repeating the
@@ -82,13 +83,19 @@ pub(crate) async fn borrow_own_seat(
         seat: Object(seat),
         request,
         days,
+        extends,
     } = request.value;
+    let extended = extends.map(|code| returned_by(&code).map_err(|_| not_a_code()));
+    let extended = extended.transpose()?.and_then(|mut loans| loans.pop());
     let machine = MachineRequest::parse(&request)?;
     if *machine.hardware_id != *seat.hardware_id {
         return Err(ApiError::field(
             "request",
             "it is from another machine than `seat.hardware_id`",
         ));
+    }
+    if extended.is_some() {
+        api.cluster().barrier().await?;
     }
     let mut attempt = Attempt::check(&api, (source, address), &headers, seat).await?;
     let license = attempt.license.id;
@@ -121,6 +128,7 @@ pub(crate) async fn borrow_own_seat(
             ));
         }
         let wanted = ledger.at().after(Span::from_secs(u64::from(days) * 86_400));
+        let wanted = end_of_loan(ledger, extended).map_or(wanted, |end| end.max(wanted));
         let license_end = ledger
             .license(license)
             .and_then(|it| it.expires_at)
@@ -132,7 +140,7 @@ pub(crate) async fn borrow_own_seat(
         ))
     })?;
     check_possible(&api, license, until).map_err(for_user)?;
-    attempt.call.borrow(machine.session(), until);
+    attempt.call.borrow(machine.session(), until, extended);
     let mut proposal = attempt.proposal().await?;
     // A repetition finds the loan itself, and a refusal must not outlast its cause.
     proposal.request = None;
@@ -146,11 +154,23 @@ pub(crate) async fn borrow_own_seat(
             session: Id(allowance.hash.public()),
             until: Timestamp(allowance.grace_until),
             file: file(&api, Protocol::numbered(machine.protocol), allowance)?,
-            meters: meters::shown(&terms_of(&api, allowance).meters),
+            replaced: extended.is_some() && api.cluster().ledger(|ledger| end_of_loan(ledger, extended)).is_none(),
         })),
         Outcome::Rejected(rejection) => Err(for_user(attempt.refusal(&command, &applied, rejection))),
         other => Err(ApiError::internal(format!("unexpected outcome of a loan: {other:?}"))),
     }
+}
+
+/// The end of a loan that still holds its seat.
+fn end_of_loan(ledger: &Ledger, loan: Option<SessionHash>) -> Option<At> {
+    match ledger.session_by_hash(&loan?)? {
+        SessionState::Live(session) => Some(session.grace_until),
+        SessionState::Ended(_) => None,
+    }
+}
+
+fn not_a_code() -> ApiError {
+    ApiError::field("extends", "expected return_ and 32 hexadecimal digits")
 }
 
 fn refused(why: &str) -> ApiError {

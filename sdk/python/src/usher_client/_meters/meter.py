@@ -30,6 +30,7 @@ _SLICE_SECONDS = 0.2
 _RELEASED = "The seat was released."
 _PAUSED = "A paused seat has no session."
 _ON_LOAN = "A borrowed seat makes no calls, so it can use only unlimited meters and what this computer already holds."
+_REFILL = "Return the seat, or borrow it again."
 
 
 class Engine(Protocol):
@@ -40,6 +41,9 @@ class Engine(Protocol):
 
     @property
     def is_ending(self) -> bool: ...
+
+    @property
+    def is_borrowing(self) -> bool: ...
 
     def refresh(self) -> Optional[UsherError]: ...
 
@@ -389,7 +393,7 @@ class Meter:
 
     def _send(self, call: Call, seat: Optional[Mapping[str, str]], target: _Target) -> Union[Answer, UsherError]:
         if seat is None:
-            return ConnectionFailed(_ON_LOAN, remedy="Return the seat.")._for_user(f"{_ON_LOAN} Return the seat.")
+            return ConnectionFailed(_ON_LOAN, remedy=_REFILL)._for_user(f"{_ON_LOAN} {_REFILL}")
         try:
             return send(target.transport, target.server, call, seat, target.timeout, self._account.name)
         except UsherError as error:
@@ -399,11 +403,12 @@ class Meter:
             return ConnectionFailed(f"The call failed: {type(error).__name__}: {error}.")
 
     def _seat(self) -> Optional[Mapping[str, str]]:
-        """Return the member that proves the seat, or the last one during a release. A loan has none."""
+        """Return the member that proves the seat, or the last one during a release. A loan has one only in `borrow`."""
         standing = self._engine.standing
         if standing.permit is not None:
             self._last_seat = {"permit": standing.permit.token}
+        elif standing.allowance is not None and standing.allowance.session_id != BORROWED:
+            self._last_seat = {"session_id": standing.allowance.session_id}
         elif standing.allowance is not None:
-            session_id = standing.allowance.session_id
-            self._last_seat = None if session_id == BORROWED else {"session_id": session_id}
+            self._last_seat = {"permit": standing.allowance.token} if self._engine.is_borrowing else None
         return self._last_seat
