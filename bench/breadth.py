@@ -24,7 +24,7 @@ import usher_client
 from harness import arguments_of, node_on_disk, sell, table, tell
 from usher_kit import Client, Failed, Json, Node, try_command, until
 
-# A case runs `REPEATS` times or for `SECONDS`, whichever ends first.
+# A case runs `REPEATS` times or for `SECONDS`, but at least twice, because the first call may build an index.
 REPEATS, SECONDS = 7, 0.5
 AN_HOUR = {"ttl_seconds": 3_600, "heartbeat_seconds": 3_000}
 METERS = {f"meter{number}": {"allowance": 10**6, "period": "month"} for number in range(8)}
@@ -66,7 +66,7 @@ def cost_once(case: Case) -> Cost:
 
 def cost(case: Case) -> Cost:
     end = time.monotonic() + SECONDS
-    costs = [cost_once(case) for turn in range(case.repeats) if turn == 0 or time.monotonic() < end]
+    costs = [cost_once(case) for turn in range(case.repeats) if turn < 2 or time.monotonic() < end]
     return Cost(*map(statistics.median_low, zip(*costs)))
 
 
