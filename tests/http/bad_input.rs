@@ -154,7 +154,9 @@ impl Fixture {
                 "request": "borrow_0", "until": "2999-01-01T00:00:00Z", "email": "a@b.example", "use": {"cores": 1},
                 "project": "wing", "system_user": "ann",
             }),
-            "OwnLoanRequest" => json!({"seat": self.valid("AcquireRequest"), "request": "borrow_0", "days": 1}),
+            "OwnLoanRequest" => json!({
+                "seat": self.valid("AcquireRequest"), "request": "borrow_0", "days": 1, "extends": "return_0",
+            }),
             "ReturnRequest" => json!({"return_code": "return_0"}),
             "SetUpLink" => json!({"secret": "inv_0"}),
             "AssignmentRequest" => json!({"email": "a@b.example"}),
@@ -428,8 +430,10 @@ fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
 fn valid_for_meters(schema: &str) -> Option<Value> {
     let (session, hold) = (format!("sid_{}", "0".repeat(26)), format!("hold_{}", "0".repeat(40)));
     Some(match schema {
-        "NewHold" => json!({"session_id": session, "permit": "a.b.c", "meter": "pages", "replaces": hold}),
-        "BalanceRequest" => json!({"session_id": session, "permit": "a.b.c", "meter": "pages"}),
+        "NewHold" => {
+            json!({"session_id": session, "permit": "a.b.c", "loan": "return_0", "meter": "pages", "replaces": hold})
+        }
+        "BalanceRequest" => json!({"session_id": session, "permit": "a.b.c", "loan": "return_0", "meter": "pages"}),
         "UseReport" => json!({
             "hold_id": hold, "sequence": 1, "total": 1, "ceiling": 1, "ahead": 1, "offline": true, "not_counted": 0,
             "end": "close",

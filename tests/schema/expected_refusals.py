@@ -66,7 +66,8 @@ EXPECTED = [
     Expected("unknown meter", "state_top_up", "meter", "^the license must have this meter"),
     Expected("unknown meter", "extend_license", "new_period", "^the license has no meter"),
     Expected("unknown id", "free_site_license", "license", "^no license has this id"),
-    *(Expected("no seat or two", call, "session_id", "^give either") for call in ("open_hold", "read_balance")),
+    *(Expected("no seat or two", call, "session_id", "^give one") for call in ("open_hold", "read_balance")),
+    *(Expected("no return code", call, "loan", "^expected return_") for call in ("open_hold", "read_balance")),
     Expected("does not match the plan", "*_plan", "meters*", ""),
     Expected("unknown key", "start_redemption", "license_key", "^this key cannot be redeemed"),
     Expected("key in use", "state_sale", "license_key", "^another license has this key"),
@@ -203,6 +204,7 @@ EXPECTED = [
     Expected("no request of a machine", "activate_machine", "request", "^expected the machine's|copy it again"),
     Expected("no request of a machine", "borrow_own_seat", "request", "^expected the machine's|copy it again"),
     Expected("no return code", "deactivate_machine", "return_code", "^expected return_"),
+    Expected("no return code", "borrow_own_seat", "extends", "^expected return_"),
     Expected("no return code", "return_seat", "return_code", "^expected return_"),
     # For these headers, schemathesis also counts "0" as valid, which their patterns exclude.
     Expected("no candidates", "*", "Usher-Hardware-Candidates", "^expected three lists"),

@@ -50,7 +50,7 @@ pub struct Loan {
 }
 
 impl Loan {
-    fn of(allowance: &Allowance) -> Self {
+    pub(crate) fn of(allowance: &Allowance) -> Self {
         let claims = &allowance.claims;
         Self {
             session: claims.session.to_string(),

@@ -344,15 +344,22 @@ impl Engine {
     fn woke(&mut self, is_asked: bool) -> Vec<Action> {
         let now = self.shared.clock.now();
         let (is_working, seat) = (self.pause_in(&now) > 0.0, self.protocol.standing());
-        // Another program may have borrowed the seat since the last call.
-        let is_due = seat.phase == Phase::Holding && self.protocol.call_in(&now) <= 0.0;
         // After a sleep beyond the idle time, nobody needs the seat that a call would take.
-        if (is_due && is_working) || (is_asked && (is_working || seat.life_left(&now) > 0.0)) {
+        if is_asked && (is_working || seat.life_left(&now) > 0.0) {
             if seat.phase == Phase::Paused {
                 self.open_state_file();
             }
             let loan = self.loans.as_mut().and_then(|loans| loans.latest(&self.shared.clock));
             return self.protocol.hurry(&now, loan);
+        }
+        let is_due = seat.phase == Phase::Holding && self.protocol.call_in(&now) <= 0.0;
+        if is_working && is_due && seat.state(&now) != State::Active {
+            // Another program may have borrowed the seat.
+            let license = seat.token.as_ref().map(|token| &token.allowance.claims.license);
+            let loan = self.loans.as_mut().and_then(|loans| loans.latest(&self.shared.clock));
+            if let Some(loan) = loan.filter(|loan| Some(&loan.token.allowance.claims.license) == license) {
+                return self.protocol.hurry(&now, Some(loan));
+            }
         }
         let mut progress = self.shared.progress();
         if progress.work.pause_in(self.protocol.idle_seconds(), &now) > 0.0 {

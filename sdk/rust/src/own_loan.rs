@@ -32,24 +32,33 @@ impl Seat {
         }
         let (_working, shared) = (self.block(false)?, self.shared().ok_or_else(Error::no_seat)?);
         let borrowing = self.options.borrowing()?;
-        let mut members = json!({"request": borrowing.request()?, "days": days});
         let extended = self.session().map(|running| borrowing.code_of(&running));
         let extended = extended.transpose()?.flatten();
-        if let Some(code) = &extended {
-            members["extends"] = code.as_str().into();
-        }
-        (self.meters).refill_for_loan(|| self.meter_names().iter().for_each(|name| _ = self.meter(name)));
-        let instance = shared.file().instance.clone();
-        let (allowance, has_replaced) = (self.options)
-            .with_settings(|settings| self.ask_for_loan(settings, &borrowing.identity, &instance, members))?;
-        let meters = allowance.signed.display.meters.clone().into_keys();
-        let stored = borrowing
-            .store(allowance, extended.as_deref().filter(|_| has_replaced))
-            .map_err(|error| self.prefix.in_error(error))?;
-        let mut loan = borrowing.current()?.unwrap_or(stored);
-        shared.ask(Duration::MAX);
+        let report = || self.meter_names().iter().for_each(|name| _ = self.meter(name));
+        self.meters.refill_for_loan(extended.clone(), report);
+        let wanted_end = shared.clock.now().wall + f64::from(days) * 86_400.0;
+        let running = self.standing().token.map(|token| token.allowance);
+        let lasting = running.filter(|it| extended.is_some() && it.expires_at() >= wanted_end);
+        let (mut loan, meters) = if let Some(lasting) = lasting {
+            (Loan::of(&lasting), lasting.signed.display.meters.clone())
+        } else {
+            let mut members = json!({"request": borrowing.request()?, "days": days});
+            if let Some(code) = &extended {
+                members["extends"] = code.as_str().into();
+            }
+            let instance = shared.file().instance.clone();
+            let (allowance, has_replaced) = (self.options)
+                .with_settings(|settings| self.ask_for_loan(settings, &borrowing.identity, &instance, members))?;
+            let meters = allowance.signed.display.meters.clone();
+            let stored = borrowing
+                .store(allowance, extended.as_deref().filter(|_| has_replaced))
+                .map_err(|error| self.prefix.in_error(error))?;
+            let loan = borrowing.current()?.unwrap_or(stored);
+            shared.ask(Duration::MAX);
+            (loan, meters)
+        };
         let can_spend = |name: &String| self.meter(name).is_ok_and(|balance| balance.left != Some(0));
-        loan.unavailable_meters = meters.filter(|name| !can_spend(name)).collect();
+        loan.unavailable_meters = meters.into_keys().filter(|name| !can_spend(name)).collect();
         Ok(loan)
     }
 

@@ -66,8 +66,8 @@ def test_borrowing_again_extends_the_loan(sdk: Sdk, machine: Machine, vendor: Ve
     program = machine.run(sdk).acquire()
     program.do("borrow", 1)
     assert "7 days" in program.error("borrow", 8)["message"]
-    program.do("borrow", 7)
-    program.do("borrow", 2)
+    longer = program.do("borrow", 7)["session"]
+    assert program.do("borrow", 2)["session"] == longer
     machine.advance(6 * DAY)
     assert program.state() == "active"
 
@@ -77,8 +77,12 @@ def test_an_extension_takes_the_place_of_a_loan_with_all_units(sdk: Sdk, machine
     program = machine.run(sdk, use="cores=8").acquire()
     loans = [program.do("borrow", days)["session"] for days in (1, 3, 2)]
     assert (sessions(vendor, sold), program.seat["session"]) == (loans[-1:], loans[-1])
-    machine.advance(2.5 * DAY)
-    assert program.state() == "active"
+    program.release()
+    smaller = machine.run(sdk, use="cores=4").acquire()
+    assert [smaller.do("borrow", 4)["session"]] == sessions(vendor, sold)
+    smaller.release()
+    machine.advance(3.5 * DAY)
+    assert program.acquire().state() == "active"
     program.release()
     assert len(program.do("borrow-return")["codes"]) == 1
 
@@ -95,13 +99,22 @@ def test_borrowing_again_refills_the_offline_amounts(sdk: Sdk, machine: Machine,
     assert program.error("spend", "pages", 1)["code"] == "CONNECTION_FAILED"
 
 
+def test_a_refused_extension_keeps_the_holds_through_the_loan(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:
+    sold = sell(vendor, machine, "--meter", "pages=500/month,offline=100")
+    program = machine.run(sdk).acquire()
+    program.do("borrow", 7)
+    assert program.error("borrow", 8)["code"] == "LOAN_REFUSED"
+    (hold,) = (it for it in vendor.cluster.must("GET", f"/licenses/{sold['id']}/holds")["items"] if it["held"])
+    assert datetime.fromisoformat(hold["charged_at"]) > datetime.now(UTC) + timedelta(days=13)
+
+
 def test_a_running_program_continues_on_a_loan_that_another_one_took(
     sdk: Sdk, machine: Machine, vendor: Vendor
 ) -> None:
     sold = sell(vendor, machine, "--offline", "strict")
     running = machine.run(sdk).acquire()
     loan = machine.run(sdk).acquire().do("borrow", 2)["session"]
-    machine.advance(330)
+    machine.advance(DAY / 2)
     until(lambda: running.seat["session"] == loan and sessions(vendor, sold) == [loan], "the change to the loan")
     machine.advance(DAY)
     assert running.state() == "active"

@@ -16,7 +16,7 @@ use usher_api::http::meter::{Amount, Balance, MeterName};
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::seat_text::SessionSecret;
-use usher_api::http::text::Artefact;
+use usher_api::http::text::{Artefact, LoanText};
 use usher_node::limits::quota::{Quota, seats_of};
 use usher_node::limits::tally::{Limit, Subject};
 use utoipa::ToSchema;
@@ -28,13 +28,14 @@ use crate::spender::{Seat, refused, shown};
 const HOLDS_MAX: usize = 10_000;
 const HOLDS_ON_TRIAL_MAX: usize = 32;
 
-/// A hold to open, for the seat with this `session_id` or `permit`.
+/// A hold to open, for the seat with this `session_id`, `permit` or `loan`.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewHold {
     session_id: Option<SessionSecret>,
-    /// A permit, or the token of a loan.
     permit: Option<Artefact>,
+    /// The return code of a borrowed seat. The loan goes on.
+    loan: Option<LoanText>,
     meter: MeterName,
     /// The hold that was answered with `HOLD_LOST`.
     replaces: Option<HoldSecret>,
@@ -61,7 +62,13 @@ pub(crate) async fn open_hold(
     request: FrequentJson<NewHold>,
 ) -> Result<Answer<OpenedHold>, ApiError> {
     let new = request.value;
-    let seat = Seat::of_application(&api, new.session_id.as_ref(), new.permit.as_deref()).await?;
+    let seat = Seat::of_application(
+        &api,
+        new.session_id.as_ref(),
+        new.permit.as_deref(),
+        new.loan.as_deref(),
+    )
+    .await?;
     let computer = checked(&api, seat, &new.meter).await?;
     let (seats, quota) = check_room(&api, seat.license, &new.meter, computer)?;
     let charge = api.charge(1, api.limits().customers.sessions(seats), quota);
@@ -258,13 +265,14 @@ pub(crate) async fn report_use(
     }))
 }
 
-/// A meter of the seat with this `session_id` or `permit`.
+/// A meter of the seat with this `session_id`, `permit` or `loan`.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct BalanceRequest {
     session_id: Option<SessionSecret>,
-    /// A permit, or the token of a loan.
     permit: Option<Artefact>,
+    /// The return code of a borrowed seat. The loan goes on.
+    loan: Option<LoanText>,
     meter: MeterName,
 }
 
@@ -282,7 +290,7 @@ pub(crate) async fn read_balance(
     request: FrequentJson<BalanceRequest>,
 ) -> Result<Answer<Balance>, ApiError> {
     let it = request.value;
-    let seat = Seat::of_application(&api, it.session_id.as_ref(), it.permit.as_deref()).await?;
+    let seat = Seat::of_application(&api, it.session_id.as_ref(), it.permit.as_deref(), it.loan.as_deref()).await?;
     api.cluster().barrier().await?;
     checked(&api, seat, &it.meter).await?;
     let balance = api.cluster().ledger(|ledger| ledger.balance(seat.license, &it.meter.0));

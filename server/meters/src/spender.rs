@@ -13,6 +13,7 @@ use usher_api::http::meter::Balance;
 use usher_api::http::problem::ApiError;
 use usher_api::http::rejection::not_found;
 use usher_api::http::seat_text::SessionSecret;
+use usher_licenses::sessions::codes::loan_of;
 use usher_node::signer::point;
 use usher_notices::mail::portal_url;
 use usher_seats::activations::own_permit;
@@ -30,32 +31,18 @@ impl Seat {
         api: &Api,
         session: Option<&SessionSecret>,
         permit: Option<&str>,
+        loan: Option<&str>,
     ) -> Result<Self, ApiError> {
-        match (session, permit) {
-            (Some(SessionSecret(secret)), None) => {
-                let hash = secret.hash();
-                Self::of_session(api, |ledger| ledger.session_by_hash(&hash).and_then(Self::live)).await
+        let hash = match (session, permit, loan) {
+            (Some(SessionSecret(secret)), None, None) => secret.hash(),
+            (None, None, Some(code)) => loan_of("loan", code)?,
+            (None, Some(permit), None) => {
+                let claims = own_permit(api, permit);
+                return claims.and_then(|it| Self::of_permit(&it)).ok_or_else(foreign);
             }
-            (None, Some(permit)) => match own_permit(api, permit) {
-                Some(claims) => Self::of_permit(&claims).ok_or_else(foreign),
-                None => Self::of_loan(api, permit).await,
-            },
-            _ => Err(ApiError::field("session_id", "give either this or `permit`")),
-        }
-    }
-
-    /// A loan has no secret id, so its token proves it.
-    async fn of_loan(api: &Api, token: &str) -> Result<Self, ApiError> {
-        let seat = Self::of_token(api, token).await?;
-        let is_loan = |no| api.cluster().ledger(|ledger| ledger.loan(no).is_some());
-        matches!(seat.spender, Spender::Session(no) if is_loan(no))
-            .then_some(seat)
-            .ok_or_else(|| {
-                ApiError::field(
-                    "permit",
-                    "this is the token of a session; give its `session_id` instead",
-                )
-            })
+            _ => return Err(ApiError::field("session_id", "give one of this, `permit` and `loan`")),
+        };
+        Self::of_session(api, |ledger| ledger.session_by_hash(&hash).and_then(Self::live)).await
     }
 
     /// The seat of the application whose token a backend has received. Only this cluster's own tokens count, because a

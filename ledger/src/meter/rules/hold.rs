@@ -13,7 +13,7 @@ use crate::meter::{AMOUNT_MAX, Hold, HoldEnd, MeterEvent, OpenHold, Portion, Rep
 use crate::outcome::{Kind, Outcome, Receipt, Rejection};
 use crate::reject::{already_exists, not_allowed, not_found};
 use crate::seat::Session;
-use crate::time::{REMEMBERED_FOR, Span};
+use crate::time::{REMEMBERED_FOR, SessionTime, Span};
 use crate::validate::invalid;
 use crate::version::Feature;
 
@@ -79,7 +79,7 @@ impl Ledger {
             hold.reported_at = self.meta.at;
             // Without a seat, reports cannot keep an empty hold in memory.
             if hold.held() > 0 || self.check_may_raise(&draft, &hold).is_ok() {
-                hold.deadline = self.meta.session_time.after(self.silence_max(&draft));
+                hold.deadline = self.next_deadline(&draft, &hold);
             }
             self.meters.put_hold(hold.clone());
         }
@@ -272,6 +272,17 @@ impl Ledger {
         for hold in holds.cloned().collect::<Vec<_>>() {
             self.meters.put_hold(Hold { deadline, ..hold });
         }
+    }
+
+    /// A hold's deadline after a report. A borrowed seat reports while it is extended, and then keeps its holds.
+    fn next_deadline(&self, draft: &Draft, hold: &Hold) -> SessionTime {
+        let deadline = self.meta.session_time.after(self.silence_max(draft));
+        if !self.supports(Feature::ReturningSeats) || self.loans_of(hold.license, None).next().is_none() {
+            return deadline;
+        }
+        let loans = self.borrowed_by(hold.license, hold.holder);
+        let ends = loans.map(|loan| loan.deadline.after(SILENCE_MAX));
+        ends.fold(deadline.max(hold.deadline), SessionTime::max)
     }
 
     fn silence_max(&self, draft: &Draft) -> Span {

@@ -118,8 +118,8 @@ class Engine:
         self._new_meters = new_meters
         self._other_holds = other_holds
         self._meters: Optional[Meters] = None
-        self.is_borrowing = False
-        """Whether `borrow` is taking the offline amounts. Only then does a loan call the server."""
+        self.loan_code: Optional[str] = None
+        """The running loan's return code while `borrow` takes the offline amounts. Only then does a loan make calls."""
         self._is_interruptible = False
         self._announced = State.IDLE
         self._announced_terms: object = None
@@ -243,7 +243,7 @@ class Engine:
         seat = self.standing
         granted = seat.permit or seat.allowance
         is_loan = seat.allowance is not None and seat.allowance.session_id == BORROWED
-        if granted is not None and granted.display.meters and (self.is_borrowing or not is_loan):
+        if granted is not None and granted.display.meters and (self.loan_code or not is_loan):
             self.meters.prepare(granted.display.meters, again=again)
 
     def give_up_holds(self) -> None:
@@ -465,15 +465,20 @@ class Engine:
                 self._store.own()
             return protocol.hurry(now, self._latest_loan())
         if self._pause_in(now) > 0:
-            # Another program may have borrowed the seat since the last call.
-            is_due = self.standing.phase is Phase.HOLDING and protocol.call_in(now) <= 0
-            return protocol.hurry(now, self._latest_loan()) if is_due else protocol.woke(now)
+            seat = self.standing
+            if seat.phase is Phase.HOLDING and protocol.call_in(now) <= 0 and seat.state(now) is not State.ACTIVE:
+                # Another program may have borrowed the seat.
+                loan = self._latest_loan()
+                if loan is not None and seat.claims is not None and loan.allowance.claims.lic == seat.claims.lic:
+                    return protocol.hurry(now, loan)
+            return protocol.woke(now)
         if not protocol.is_ready_to_pause(now):
             return protocol.hurry(now)
         with self.work.lock:
             return protocol.pause(now) if self._pause_in(now) <= 0 else []
 
     def _latest_loan(self) -> Optional[HeldLoan]:
+        self._loans = self._loans and self._loans.followed()
         return self._loans.latest(self._verifier, self._clock, self._use) if self._loans else None
 
     def _leave_session(self, action: LeaveSession) -> None:

@@ -69,8 +69,13 @@ class LoanFiles:
             if not own._path.exists() and license_.product:
                 of_product = own.under(product_prefix(license_.product))
                 return of_product if of_product._path.exists() else own
-            return own.under(str(json.loads(read_private(own._path))["moved_to"]))
-        return own
+        return own.followed()
+
+    def followed(self) -> LoanFiles:
+        """Return the files that `moved_to` names, or else these."""
+        with contextlib.suppress(*BROKEN):
+            return self.under(str(json.loads(read_private(self._path))["moved_to"]))
+        return self
 
     def under(self, key_prefix: str) -> LoanFiles:
         """Return this machine's files of another prefix."""

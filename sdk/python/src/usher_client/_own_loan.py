@@ -11,7 +11,7 @@ from ._clock import Clock
 from ._engine import Engine, new_request_id
 from ._errors import ConfigurationError, UsherError, most_telling
 from ._exchange import Exchange
-from ._loans import NO_DIRECTORY, Loan, Loans
+from ._loans import NO_DIRECTORY, Loan, Loans, _described
 from ._messages import Call, Denied, Granted, Kind, Missed
 from ._protocol import PASS_OVER_SECONDS
 from ._settings import Settings
@@ -32,29 +32,32 @@ def borrow(engine: Engine, settings: Settings, clock: Clock, days: int) -> Loan:
     if settings.state_dir is None:
         raise ConfigurationError(NO_DIRECTORY)
     borrowing = Loans(settings.scope, settings.license, settings.machine, settings.verifier, settings.state_dir, clock)
-    wanted = {"request": borrowing.request(), "days": days}
     running = engine.standing.allowance
-    extended = running and borrowing._code_of(running.claims.sid)
-    _take_offline_amounts(engine)
-    with contextlib.closing(engine.own_exchange(settings.transport())) as exchange:
-        allowance = _ask(exchange, settings, running, {**wanted, "extends": extended} if extended else wanted)
-    stored = borrowing._store(allowance, replaced=extended if exchange.has_replaced_loan else None)
-    loan = borrowing.current() or stored
-    engine.use_loans(borrowing._files)
-    engine.refresh()
+    extended = None if running is None else borrowing._code_of(running.claims.sid)
+    _take_offline_amounts(engine, extended)
+    if running is not None and extended and running.claims.exp >= clock.now().wall + days * 86_400:
+        allowance, loan = running, _described(running)
+    else:
+        wanted = {"request": borrowing.request(), "days": days}
+        with contextlib.closing(engine.own_exchange(settings.transport())) as exchange:
+            allowance = _ask(exchange, settings, running, {**wanted, "extends": extended} if extended else wanted)
+        stored = borrowing._store(allowance, replaced=extended if exchange.has_replaced_loan else None)
+        loan = borrowing.current() or stored
+        engine.use_loans(borrowing._files)
+        engine.refresh()
     failing = [name for name in allowance.display.meters or () if not _can_spend(engine, name)]
     return replace(loan, unavailable_meters=tuple(failing))
 
 
-def _take_offline_amounts(engine: Engine) -> None:
-    engine.is_borrowing = True
+def _take_offline_amounts(engine: Engine, loan_code: Optional[str]) -> None:
+    engine.loan_code = loan_code
     try:
         engine.prepare_meters(again=True)
         allowance = engine.standing.allowance
         for name in (allowance and allowance.display.meters) or ():
             engine.meters.named(name).report_for_loan()
     finally:
-        engine.is_borrowing = False
+        engine.loan_code = None
 
 
 def _can_spend(engine: Engine, name: str) -> bool:

@@ -71,8 +71,8 @@ struct State {
     is_stalled: bool,
     /// When the waiting thread wakes at the latest.
     wakes_at: f64,
-    /// Whether `borrow` is taking the offline amounts. Only then does a loan call the server.
-    is_borrowing: bool,
+    /// The running loan's return code while `borrow` takes the offline amounts. Only then does a loan make calls.
+    loan_code: Option<String>,
     /// The meter of the last round.
     served: String,
     /// The meters whose balance contradicts the claim `unl`.
@@ -199,7 +199,7 @@ impl Meters {
             self.other_holds.prepare(&standing);
         }
         let is_loan = (standing.token.as_ref()).is_some_and(|token| token.allowance.signed.session_id == BORROWED);
-        let may_call = !is_loan || self.state().is_borrowing;
+        let may_call = !is_loan || self.state().loan_code.is_some();
         let Some(terms) = SignedTerms::of(&standing).filter(|terms| may_call && !terms.display.meters.is_empty())
         else {
             return;
@@ -230,12 +230,12 @@ impl Meters {
 
     /// Refills the offline amounts for a loan. The reports that `report` makes return what is held ahead, because a
     /// loan could not.
-    pub(crate) fn refill_for_loan(self: &Arc<Self>, report: impl FnOnce()) {
-        self.state().is_borrowing = true;
+    pub(crate) fn refill_for_loan(self: &Arc<Self>, loan_code: Option<String>, report: impl FnOnce()) {
+        self.state().loan_code = loan_code;
         self.state().accounts.values_mut().for_each(Account::stop_holding_ahead);
         self.refill();
         report();
-        self.state().is_borrowing = false;
+        self.state().loan_code = None;
     }
 
     /// Reports for at most `timeout`, and unlocks the files.

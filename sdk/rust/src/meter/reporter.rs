@@ -154,22 +154,21 @@ impl Meters {
 
     fn request(&self, name: &str, call: &Call) -> Result<Value, Error> {
         let is_open = self.state().stage == Stage::Open;
-        let is_borrowing = self.state().is_borrowing;
+        let loan_code = self.state().loan_code.clone();
         let (mut body, standing) = (json!(call), &self.shared.progress().standing);
         if is_open && standing.phase == Phase::Paused && !matches!(call, Call::Report(_)) {
             return Err(errors::paused());
         }
         let signed = standing.token.as_ref().map(|token| &token.allowance.signed);
-        let loan = signed.filter(|signed| signed.session_id == BORROWED);
-        if loan.is_some() && !is_borrowing {
+        if signed.is_some_and(|signed| signed.session_id == BORROWED) && loan_code.is_none() {
             return Err(errors::borrowed());
         }
         if matches!(call, Call::Report(_)) {
             return Ok(body);
         }
-        match (&standing.permit, loan) {
+        match (&standing.permit, loan_code) {
             (Some(held), _) => body["permit"] = held.permit.text.as_str().into(),
-            (None, Some(loan)) => body["permit"] = loan.token.as_str().into(),
+            (None, Some(code)) => body["loan"] = code.into(),
             (None, None) => body["session_id"] = signed.ok_or_else(Error::released)?.session_id.as_str().into(),
         }
         body["meter"] = name.into();

@@ -108,6 +108,14 @@ pub fn returned_by(codes: &str) -> Result<Vec<SessionHash>, ApiError> {
         .collect())
 }
 
+/// The session of the loan that one return code proves.
+pub fn loan_of(field: &'static str, code: &str) -> Result<SessionHash, ApiError> {
+    match returned_by(code).as_deref() {
+        Ok([loan]) => Ok(*loan),
+        _ => Err(ApiError::field(field, "expected return_ and 32 hexadecimal digits")),
+    }
+}
+
 /// Derives a loan's session hash. The return hash is hashed again, so that a machine cannot choose its session's
 /// public name.
 fn session_of(return_hash: &str) -> SessionHash {

@@ -4,20 +4,21 @@ use axum::Json as Answer;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use ledger::Ledger;
-use ledger::id::SessionHash;
+use ledger::id::{SessionHash, SessionNo};
 use ledger::outcome::Outcome;
 use ledger::seat::SessionState;
-use ledger::time::{At, Span};
+use ledger::time::Span;
 use ledger::version::Feature;
 use serde::{Deserialize, Serialize};
 use usher_api::auth::lookup_limit::Source;
 use usher_api::http::code::Code;
+use usher_api::http::counts::CountsBody;
 use usher_api::http::extract::{Json, Object};
 use usher_api::http::id::{self, Id};
 use usher_api::http::problem::ApiError;
 use usher_api::http::text::LoanText;
 use usher_api::http::time::Timestamp;
-use usher_licenses::sessions::codes::{MachineRequest, returned_by};
+use usher_licenses::sessions::codes::{MachineRequest, loan_of};
 use utoipa::ToSchema;
 
 use super::borrow::{check_possible, depends_on_system_user, end_of, file};
@@ -40,8 +41,8 @@ pub(crate) struct OwnLoanRequest {
     /// The length of the loan. It ends earlier if the license does.
     #[schema(minimum = 1, maximum = 365)]
     days: u16,
-    /// The return code of the loan on which the application runs. The new loan ends no earlier. If it has the same units,
-    /// it takes the place of that loan.
+    /// The return code of the loan on which the application runs. The new loan gets its units instead of `seat.use`,
+    /// and takes its place unless it ends earlier.
     extends: Option<LoanText>,
 }
 
@@ -80,13 +81,12 @@ pub(crate) async fn borrow_own_seat(
     request: Json<OwnLoanRequest>,
 ) -> Result<Answer<OwnLoan>, ApiError> {
     let OwnLoanRequest {
-        seat: Object(seat),
+        seat: Object(mut seat),
         request,
         days,
         extends,
     } = request.value;
-    let extended = extends.map(|code| returned_by(&code).map_err(|_| not_a_code()));
-    let extended = extended.transpose()?.and_then(|mut loans| loans.pop());
+    let extended = extends.map(|code| loan_of("extends", &code)).transpose()?;
     let machine = MachineRequest::parse(&request)?;
     if *machine.hardware_id != *seat.hardware_id {
         return Err(ApiError::field(
@@ -94,8 +94,16 @@ pub(crate) async fn borrow_own_seat(
             "it is from another machine than `seat.hardware_id`",
         ));
     }
-    if extended.is_some() {
+    if let Some(extended) = &extended {
         api.cluster().barrier().await?;
+        // For a repetition, the new loan has already replaced the old one.
+        let units = |ledger: &Ledger| {
+            let loan = live(ledger, &machine.session()).or_else(|| live(ledger, extended))?;
+            Some(ledger.holding(loan).map_or_default(|it| it.demand.named.clone()))
+        };
+        if let Some(units) = api.cluster().ledger(units) {
+            seat.named = Some(CountsBody(units));
+        }
     }
     let mut attempt = Attempt::check(&api, (source, address), &headers, seat).await?;
     let license = attempt.license.id;
@@ -128,7 +136,6 @@ pub(crate) async fn borrow_own_seat(
             ));
         }
         let wanted = ledger.at().after(Span::from_secs(u64::from(days) * 86_400));
-        let wanted = end_of_loan(ledger, extended).map_or(wanted, |end| end.max(wanted));
         let license_end = ledger
             .license(license)
             .and_then(|it| it.expires_at)
@@ -154,23 +161,18 @@ pub(crate) async fn borrow_own_seat(
             session: Id(allowance.hash.public()),
             until: Timestamp(allowance.grace_until),
             file: file(&api, Protocol::numbered(machine.protocol), allowance)?,
-            replaced: extended.is_some() && api.cluster().ledger(|ledger| end_of_loan(ledger, extended)).is_none(),
+            replaced: extended.is_some_and(|old| api.cluster().ledger(|ledger| live(ledger, &old)).is_none()),
         })),
         Outcome::Rejected(rejection) => Err(for_user(attempt.refusal(&command, &applied, rejection))),
         other => Err(ApiError::internal(format!("unexpected outcome of a loan: {other:?}"))),
     }
 }
 
-/// The end of a loan that still holds its seat.
-fn end_of_loan(ledger: &Ledger, loan: Option<SessionHash>) -> Option<At> {
-    match ledger.session_by_hash(&loan?)? {
-        SessionState::Live(session) => Some(session.grace_until),
+fn live(ledger: &Ledger, loan: &SessionHash) -> Option<SessionNo> {
+    match ledger.session_by_hash(loan)? {
+        SessionState::Live(session) => Some(session.no),
         SessionState::Ended(_) => None,
     }
-}
-
-fn not_a_code() -> ApiError {
-    ApiError::field("extends", "expected return_ and 32 hexadecimal digits")
 }
 
 fn refused(why: &str) -> ApiError {

@@ -43,7 +43,7 @@ class Engine(Protocol):
     def is_ending(self) -> bool: ...
 
     @property
-    def is_borrowing(self) -> bool: ...
+    def loan_code(self) -> Optional[str]: ...
 
     def refresh(self) -> Optional[UsherError]: ...
 
@@ -410,5 +410,6 @@ class Meter:
         elif standing.allowance is not None and standing.allowance.session_id != BORROWED:
             self._last_seat = {"session_id": standing.allowance.session_id}
         elif standing.allowance is not None:
-            self._last_seat = {"permit": standing.allowance.token} if self._engine.is_borrowing else None
+            code = self._engine.loan_code
+            self._last_seat = None if code is None else {"loan": code}
         return self._last_seat
