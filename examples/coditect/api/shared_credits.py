@@ -9,10 +9,10 @@ from __future__ import annotations
 import json
 import secrets
 import threading
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from multiprocessing import AuthenticationError
 from multiprocessing.connection import Client, Connection, Listener
 from typing import Any
 
@@ -20,26 +20,31 @@ from orchestration.credits import Bill, Credits, NoCredits
 from orchestration.seat_keeper import NoSeat
 
 BACKLOG = 128
-_GONE = (OSError, EOFError, AuthenticationError)
-_MOVING = "The server's license seat is passing to another worker. Repeat the request."
+RETRY_SECONDS = 0.1
+_GONE = (OSError, EOFError)
+_UNREACHED = "The worker with the server's token credits cannot be reached. Repeat the request."
 
 
 class CreditsServer:
     """Serves a seat's credits on a local socket, until the process ends. A connection is one answer or one balance."""
 
     def __init__(self, current: Callable[[], Credits | None]) -> None:
-        self._current, key = current, secrets.token_hex()
-        self._listener = Listener(backlog=BACKLOG, authkey=key.encode())
-        self.contact = f"{key} {self._listener.address}"
+        self._current, self._key = current, secrets.token_hex()
+        self._listener = Listener(backlog=BACKLOG)
+        self.contact = f"{self._key} {self._listener.address}"
         threading.Thread(target=self._accept, name="shared-credits", daemon=True).start()
 
     def _accept(self) -> None:
         while True:
-            with suppress(*_GONE):
+            try:
                 threading.Thread(target=self._serve, args=(self._listener.accept(),), daemon=True).start()
+            except OSError:
+                time.sleep(RETRY_SECONDS)
 
     def _serve(self, worker: Connection) -> None:
         with worker, suppress(*_GONE):
+            if not secrets.compare_digest(worker.recv_bytes(len(self._key)), self._key.encode()):
+                return
             reserved, paid_by = _receive(worker), self._current()
             if paid_by is None:
                 return
@@ -88,11 +93,12 @@ class SharedCredits:
     def _asking(self, reserved: int | None) -> Iterator[tuple[Connection, Any]]:
         key, _, address = self.contact.partition(" ")
         try:
-            server = Client(address, authkey=key.encode())
+            server = Client(address)
+            server.send_bytes(key.encode())
             _send(server, reserved)
             answer = _receive(server)
         except _GONE:
-            raise NoSeat(_MOVING) from None
+            raise NoSeat(_UNREACHED) from None
         with server:
             yield server, answer
 

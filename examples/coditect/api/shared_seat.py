@@ -201,8 +201,10 @@ class SharedSeat(SeatKeeper):
         detail = seat_words.lost(SessionRevoked(""), self.way_on) if self._is_blocked() else self.sentence()
         contact = ""
         if super().credits() is not None:
-            self._credits = self._credits or CreditsServer(super().credits)
-            contact = self._credits.contact
+            # On a full disk, there is no socket until a later turn.
+            with contextlib.suppress(OSError):
+                self._credits = self._credits or CreditsServer(super().credits)
+            contact = self._credits.contact if self._credits else "none"
         self._file.write(State(self.entitled, detail, excluded, super().warning(), contact))
 
 
