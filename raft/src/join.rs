@@ -13,12 +13,12 @@ use ledger::outcome::Outcome;
 use sha2::{Digest, Sha256};
 use tokio::time::{Instant, sleep, timeout_at};
 
+use crate::batches::Proposer;
 use crate::error::ProposeError;
 use crate::frame;
 use crate::identity::{Authority, Identity, IdentityError, NodeKey, spki_hash, spki_of};
 use crate::machine::Machine;
 use crate::platform::Net;
-use crate::propose::Proposer;
 use crate::reads::Reads;
 use crate::supported_version::SupportedVersion;
 use crate::tls::connect_to_join;

@@ -9,7 +9,7 @@
 //! Reading order:
 //!
 //! 1. [`node`] assembles everything.
-//! 2. `propose` and `leader` are the path to the log.
+//! 2. `batches`, `propose` and `leader` are the path to the log.
 //! 3. `log` and `machine` implement openraft's storage traits.
 //! 4. `peers` and `server` are the two ends of a connection.
 //! 5. `clock` is the cluster clock, and `outage` pauses session time after an outage.
@@ -46,6 +46,7 @@
 
 mod appends;
 mod audit_gaps;
+mod batches;
 pub mod bootstrap;
 mod clock;
 mod compare_ledgers;
@@ -97,6 +98,7 @@ mod turns;
 mod types;
 mod wire;
 
+pub use batches::{Beat, Beats};
 pub use clock::STEP_UNPROVEN_MAX;
 pub use discovery::{Discovery, SharedSecret};
 pub use error::ProposeError;
@@ -107,7 +109,6 @@ pub use identity::{Authority, Identity, IdentityError, NodeKey};
 pub use join::{JoinError, JoinToken, Joiner, ParseJoinTokenError, join, join_secret_hash, number_for_name};
 pub use members::VOTERS_TARGET;
 pub use node::{Cluster, Node, NodeConfig, PrepareError, RemovalError, StartError, StopRisk, Tuning, prepare};
-pub use propose::{Beat, Beats};
 pub use snapshot_memory::SnapshotMemory;
 pub use status::{ClusterStatus, KnownLeader};
 pub use stopped::{EpochError, NewEpoch, StoppedNode};

@@ -6,10 +6,10 @@ use ledger::id::NodeId;
 use ledger::time::At;
 use openraft::RaftMetrics;
 
+use crate::batches::Proposer;
 use crate::clock::majority_ms;
 use crate::machine::Machine;
 use crate::peers::{Peers, WALL_FRESH_MS};
-use crate::propose::Proposer;
 use crate::types::TypeConfig;
 use crate::wire::{Member, MemberList};
 

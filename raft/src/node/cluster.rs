@@ -16,6 +16,7 @@ use storage::checkpoint::StateFile;
 use tokio::sync::{broadcast, watch};
 use tokio::time::{Instant, sleep, timeout};
 
+use crate::batches::{Beats, Proposer, is_background};
 use crate::bootstrap::member::Member;
 use crate::error::ProposeError;
 use crate::facts::Facts;
@@ -26,7 +27,7 @@ use crate::leader_transfer::hand_over;
 use crate::log::Log;
 use crate::machine::{Machine, Raft};
 use crate::peers::Peers;
-use crate::propose::{Beats, Carrier, Proposer};
+use crate::propose::Carrier;
 use crate::reads::{READ_WITHIN, Reads};
 use crate::recovery::Recovery;
 use crate::status::{ClusterStatus, KnownLeader};
@@ -118,7 +119,8 @@ impl Cluster {
 
     /// Sends heartbeats for sessions, at most 10,000.
     pub async fn heartbeat(&self, sessions: Vec<ledger::id::SessionNo>) -> Result<Beats, ProposeError> {
-        self.proposer.heartbeat(sessions).await
+        let is_background = self.ledger(|ledger| is_background(ledger, &sessions));
+        self.proposer.heartbeat(sessions, is_background).await
     }
 
     /// Waits until [`ledger`](Self::ledger) includes everything that was acknowledged on any node before this call.

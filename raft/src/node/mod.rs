@@ -17,6 +17,7 @@ use openraft::rt::WatchReceiver;
 use tokio::task::JoinSet;
 
 use crate::audit_gaps;
+use crate::batches::Proposer;
 use crate::bootstrap::forming;
 use crate::bootstrap::member::Member;
 use crate::compare_ledgers;
@@ -31,7 +32,7 @@ use crate::members;
 use crate::network::Network;
 use crate::peers::Peers;
 use crate::platform::{BoxFuture, Platform};
-use crate::propose::{Carrier, Proposer};
+use crate::propose::Carrier;
 use crate::purge;
 use crate::reads::{Reads, Rounds};
 use crate::recovery::Recovery;
