@@ -67,8 +67,9 @@ KINDS: dict[str, Callable[[Node, Client, range], None]] = {
 }
 
 
-def usage(node: Node) -> tuple[float, float, float]:
-    # Wait for the next checkpoint, and for the allocator to return its memory.
+def usage(node: Node, admin: Client) -> tuple[float, float, float]:
+    # Reading the history writes a checkpoint. Then wait for the allocator to return its memory.
+    admin.must("GET", "/audit?limit=1")
     time.sleep(3)
     return node.memory("RssAnon"), (node.data / "state.redb").stat().st_blocks * 512, node.processor_seconds() * 1e6
 
@@ -81,9 +82,9 @@ def main(usher: str, count: str = "100000") -> None:
             admin.must("POST", "/plans", {"product": "coditect", "code": "home", "name": "Home", "seat": "activation"})
             empty = node.memory("RssAnon")
             create(node, admin, range(size))
-            before = usage(node)
+            before = usage(node, admin)
             create(node, admin, range(size, 2 * size))
-            memory, disk, processor = ((end - start) / size for start, end in zip(before, usage(node)))
+            memory, disk, processor = ((end - start) / size for start, end in zip(before, usage(node, admin)))
             busy = (before[0] - memory * size) / 2**20
             print(f"{name:28}{memory:12.0f}{disk:12.0f}{processor:12.0f}{empty >> 20:18}{busy:12.0f}", flush=True)
             items[name] = {"memory_bytes": round(memory), "disk_bytes": round(disk), "processor_us": round(processor)}

@@ -1,5 +1,5 @@
-//! A feed of session changes for subscribers. It is built from the changed rows of each checkpoint, so a message comes
-//! about once a second and has each changed session once, with its latest state.
+//! A feed of session changes for subscribers. It is built from the changed rows of each checkpoint, which comes once a
+//! second while there are subscribers. A message has each changed session once, with its latest state.
 
 use std::sync::Arc;
 
@@ -45,9 +45,13 @@ impl Feed {
         self.0.subscribe()
     }
 
+    pub(crate) fn has_subscribers(&self) -> bool {
+        self.0.receiver_count() > 0
+    }
+
     /// Sends the changes of a checkpoint. Costs nothing without subscribers.
     pub(crate) fn send_changes(&self, changes: &Changes) {
-        if self.0.receiver_count() == 0 {
+        if !self.has_subscribers() {
             return;
         }
         let mut sessions = SessionChanges::default();

@@ -7,7 +7,7 @@
 //! Reading order: [`disk`] (files), `codec` (the envelope of all stored values), [`log`], [`checkpoint`], [`snapshot`].
 //! `DESIGN.md` explains the design.
 //!
-//! About once a second, a checkpoint writes the changed rows, the audit records, the applied position and the
+//! Every 1 to 30 seconds, a checkpoint writes the changed rows, the audit records, the applied position and the
 //! membership to `state.redb` in one durable transaction. After a restart, the node loads this file and replays the
 //! log. Writing rows inside `apply` would rewrite a page for each row, and block the cluster during each flush.
 

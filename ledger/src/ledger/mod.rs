@@ -79,6 +79,8 @@ pub struct Ledger {
     pub(crate) texts: Texts,
     /// Audit leaves since the last [`Ledger::take_changes`].
     pub(crate) audit: Vec<AuditRecord>,
+    /// See [`Ledger::has_news`].
+    pub(crate) has_news: bool,
     /// Whether an entry was applied since the last [`Ledger::take_changes`].
     applied: bool,
     recent: RecentChanges,
@@ -153,6 +155,12 @@ impl Ledger {
         self.applied
     }
 
+    /// Whether the changes have an audit record other than the start or end of a session. Mails and webhooks wait for
+    /// such records.
+    pub const fn has_news(&self) -> bool {
+        self.has_news
+    }
+
     /// Returns the changes since the last call and clears them. The cost is proportional to the number of changed rows.
     pub fn take_changes(&mut self) -> Changes {
         let mut rows = Vec::with_capacity(self.changed_rows());
@@ -160,6 +168,7 @@ impl Ledger {
             rows.push((RowKey::Meta, Some(Row::Meta(self.meta.clone()))));
         }
         self.take_changed_rows(&mut rows);
+        self.has_news = false;
         Changes {
             rows,
             audit: std::mem::take(&mut self.audit),

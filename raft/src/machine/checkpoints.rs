@@ -1,16 +1,27 @@
 //! When the changed rows are written to disk.
+//!
+//! The log makes a change durable, so a checkpoint can wait. The longer it waits, the more heartbeats share a page. It
+//! comes sooner if somebody waits for it, or if a restart would have much to replay.
 
 use std::io;
 use std::time::Duration;
 
 use storage::checkpoint::Checkpoint;
+use tokio::time::{Instant, timeout_at};
 
 use super::Machine;
+use super::state::State;
 use crate::holds::Holder;
 use crate::stored::encode;
 
-/// The interval between checkpoints.
-const CHECKPOINT_EVERY: Duration = Duration::from_secs(1);
+/// The longest interval between checkpoints.
+const CHECKPOINT_EVERY: Duration = Duration::from_secs(30);
+
+/// The interval while a checkpoint is wanted soon.
+const WANTED_EVERY: Duration = Duration::from_secs(1);
+
+/// A checkpoint is wanted after this many calls, even if they have changed the same few rows.
+const REPLAYED_CALLS_MAX: usize = 20_000;
 
 /// This many changed rows cause an earlier checkpoint. Nothing is applied while the changes are copied, which takes
 /// about 0.3 µs per row: 6 ms for this many, while the disk keeps up.
@@ -38,8 +49,10 @@ impl Machine {
             if applied.changed().await.is_err() {
                 return;
             }
-            let due = tokio::time::Instant::now() + CHECKPOINT_EVERY;
-            while !self.has_many_changes() && tokio::time::timeout_at(due, applied.changed()).await.is_ok() {}
+            let first_change = Instant::now();
+            while let Some(wait) = self.checkpoint_wait()
+                && timeout_at(first_change + wait, applied.changed()).await.is_ok()
+            {}
             if let Err(error) = self.checkpoint().await {
                 tracing::error!(%error, "the ledger cannot be written; this node stops");
                 self.shared.failed.send_replace(Some(error.to_string()));
@@ -56,9 +69,15 @@ impl Machine {
     }
 
     fn has_many_changes(&self) -> bool {
+        has_many_changes(&self.state())
+    }
+
+    /// How long the next checkpoint may wait after its first change; `None` if it is due.
+    fn checkpoint_wait(&self) -> Option<Duration> {
+        let is_needed_here = self.shared.feed.has_subscribers() || self.shared.file.is_dropping() || self.is_erasing();
         let state = self.state();
-        let rows = state.ledger.changed_rows();
-        rows >= CHECKPOINT_ROWS_MAX || (state.has_backlog && rows >= BACKLOG_ROWS_MAX)
+        let is_wanted = is_needed_here || state.ledger.has_news() || state.unwritten_calls >= REPLAYED_CALLS_MAX;
+        (!has_many_changes(&state)).then_some(if is_wanted { WANTED_EVERY } else { CHECKPOINT_EVERY })
     }
 
     /// Writes a last checkpoint, so that the next start has little to replay.
@@ -104,6 +123,7 @@ impl Machine {
             if index > 0 && index <= self.shared.file.applied_index() {
                 return Ok(());
             }
+            state.unwritten_calls = 0;
             Checkpoint {
                 changes: state.ledger.take_changes(),
                 applied: encode(&state.applied),
@@ -116,6 +136,11 @@ impl Machine {
         self.shared.feed.send_changes(&checkpoint.changes);
         self.shared.file.write(checkpoint).await
     }
+}
+
+fn has_many_changes(state: &State) -> bool {
+    let rows = state.ledger.changed_rows();
+    rows >= CHECKPOINT_ROWS_MAX || (state.has_backlog && rows >= BACKLOG_ROWS_MAX)
 }
 
 #[cfg(test)]
@@ -212,20 +237,43 @@ mod tests {
         ]
     }
 
+    fn acquire(license: LicenseId, holder: u8) -> Command {
+        Command::Acquire(Acquire {
+            license,
+            session: SessionHash::from_bytes([holder; 32]),
+            by_fingerprint: HolderKey::from_bytes([holder; 16]),
+            by_instance: None,
+            fingerprint: FingerprintHash::from_bytes([holder; 32]),
+            replaces: None,
+            client: None,
+        })
+    }
+
+    #[tokio::test]
+    async fn seat_calls_wait_for_a_checkpoint_unless_they_are_many_or_watched() {
+        let (license, machine) = (LicenseId::from_bytes([4; 16]), with_changed_rows(1).await);
+        apply(&machine, START, sell(license, At::from_ms(60_000)));
+        assert_eq!(machine.checkpoint_wait(), Some(WANTED_EVERY));
+        machine.checkpoint().await.unwrap();
+
+        apply(&machine, START, [acquire(license, 1), Command::Tick]);
+        assert_eq!(machine.ledger(ledger::Ledger::session_count), 1);
+        assert_eq!(machine.checkpoint_wait(), Some(CHECKPOINT_EVERY));
+        let console = machine.watch_sessions();
+        assert_eq!(machine.checkpoint_wait(), Some(WANTED_EVERY));
+        drop(console);
+
+        let sessions = vec![ledger::id::SessionNo::new(5); REPLAYED_CALLS_MAX];
+        apply(&machine, START, [Command::Heartbeat { sessions }]);
+        assert_eq!(machine.checkpoint_wait(), Some(WANTED_EVERY));
+        machine.checkpoint().await.unwrap();
+        assert_eq!(machine.checkpoint_wait(), Some(CHECKPOINT_EVERY));
+    }
+
     #[tokio::test]
     async fn the_limit_of_changed_rows_is_lower_while_ticks_end_a_backlog() {
         let (license, end) = (LicenseId::from_bytes([4; 16]), At::from_ms(60_000));
-        let acquire = |holder: u8| {
-            Command::Acquire(Acquire {
-                license,
-                session: SessionHash::from_bytes([holder; 32]),
-                by_fingerprint: HolderKey::from_bytes([holder; 16]),
-                by_instance: None,
-                fingerprint: FingerprintHash::from_bytes([holder; 32]),
-                replaces: None,
-                client: None,
-            })
-        };
+        let acquire = |holder| acquire(license, holder);
         let machine = with_changed_rows(BACKLOG_ROWS_MAX).await;
         apply(
             &machine,

@@ -1,6 +1,6 @@
 //! openraft's state machine: the ledger in memory, with checkpoints on disk.
 //!
-//! `apply` runs commands on the ledger and returns the outcomes. About once a second, a separate task writes the
+//! `apply` runs commands on the ledger and returns the outcomes. From time to time, a separate task writes the
 //! changed rows and the applied position in one durable transaction. A restart loads them and replays the log. The log
 //! is purged only up to a snapshot, and a snapshot is built from a durable checkpoint, so everything that a restart
 //! needs is still there.

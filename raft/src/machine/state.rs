@@ -21,6 +21,8 @@ pub(super) struct State {
     pub(super) digests: Digests,
     /// Whether the last tick has left expired items for the next tick.
     pub(super) has_backlog: bool,
+    /// The commands since the last checkpoint. Each session of a heartbeat counts as one.
+    pub(super) unwritten_calls: usize,
 }
 
 impl State {
@@ -31,6 +33,7 @@ impl State {
             ledger: loaded.ledger,
             digests: Digests::default(),
             has_backlog: false,
+            unwritten_calls: 0,
         })
     }
 
@@ -45,6 +48,7 @@ impl State {
             EntryPayload::Normal(batch) => {
                 let applied = self.ledger.apply(&batch.0);
                 log_commands(&self.ledger, &batch.0.proposals, &applied);
+                self.unwritten_calls += batch.0.proposals.iter().map(calls_in).sum::<usize>();
                 if batch
                     .0
                     .proposals
@@ -64,6 +68,13 @@ impl State {
         let ledger = &self.ledger;
         self.digests.record(id.index(), || ledger.digest());
         answers
+    }
+}
+
+fn calls_in(proposal: &Proposal) -> usize {
+    match &proposal.command {
+        Command::Heartbeat { sessions } => sessions.len(),
+        _ => 1,
     }
 }
 

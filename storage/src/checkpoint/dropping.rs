@@ -31,24 +31,24 @@ struct Progress {
     usage: usage::Sweep,
 }
 
-/// Deletes a part of the old history.
+/// Deletes a part of the old history. Returns whether there may be more.
 pub(super) fn advance(
     tx: &WriteTransaction,
     kept_from: &KeptFrom,
     corrections: &ClockCorrections,
-) -> Result<(), Error> {
+) -> Result<bool, Error> {
     if *kept_from == KeptFrom::default() {
-        return Ok(());
+        return Ok(false);
     }
     let before: Progress = stored(tx, PROGRESS)?.unwrap_or_default();
     let mut progress = before.clone();
     drop_leaves(tx, &mut progress.leaves, kept_from.sessions, corrections)?;
-    unfinished_sessions::advance(tx, progress.leaves)?;
+    let has_swept = unfinished_sessions::advance(tx, progress.leaves)?;
     progress.usage.advance(tx, Hour::of(kept_from.usage))?;
     if progress == before {
-        Ok(())
+        Ok(has_swept)
     } else {
-        store(tx, PROGRESS, &progress)
+        store(tx, PROGRESS, &progress).map(|()| true)
     }
 }
 

@@ -1,5 +1,4 @@
-//! The history for the API: audit records and closed usage hours, as of the last checkpoint. The newest second may be
-//! missing.
+//! The history for the API: audit records and closed usage hours, as of the last checkpoint. The newest may be missing.
 
 use std::ops::Range;
 use std::sync::Arc;

@@ -112,6 +112,8 @@ struct Held {
     audit_blocks: BTreeMap<u64, TreeHash>,
     /// The last erasure whose records have all been replaced with hashes. Known after the first checkpoint.
     swept: Seq,
+    /// See [`StateFile::is_dropping`].
+    is_dropping: bool,
     /// The error that closed the file.
     failed: Option<Error>,
 }
@@ -201,11 +203,17 @@ impl StateFile {
             if let Some(version) = cluster_version(&changes) {
                 shared.raise_format(version)?;
             }
-            let swept = shared.tables.write(&changes, &position)?;
-            shared.held().swept = swept;
+            let written = shared.tables.write(&changes, &position)?;
+            let held = &mut *shared.held();
+            (held.swept, held.is_dropping) = written;
             Ok(())
         })
         .await
+    }
+
+    /// Whether the last checkpoint has deleted old history, so that the next one may find more.
+    pub fn is_dropping(&self) -> bool {
+        self.shared.held().is_dropping
     }
 
     /// The last erasure whose audit records have all been replaced with their hashes in this file.

@@ -81,8 +81,9 @@ impl StateTables {
         Ok(tables)
     }
 
-    /// Writes changes with their position. Returns the last erasure whose records have all been replaced with hashes.
-    pub(super) fn write(&self, changes: &Changes, position: &CheckpointPosition) -> Result<Seq, Error> {
+    /// Writes changes with their position. Returns the last erasure whose records have all been replaced with hashes,
+    /// and whether more old history may be left to delete.
+    pub(super) fn write(&self, changes: &Changes, position: &CheckpointPosition) -> Result<(Seq, bool), Error> {
         let (corrections, sweep) = self
             .view()
             .and_then(|view| Ok((view.clock_corrections()?, view.next_sweep()?)))?;
@@ -94,9 +95,9 @@ impl StateTables {
                 usage::drop_after(tx, Hour::of(to))?;
                 dropping::usage_was_replaced(tx)?;
             }
-            dropping::advance(tx, &changes.kept_from, &corrections)?;
+            let is_dropping = dropping::advance(tx, &changes.kept_from, &corrections)?;
             let swept = sweep.run(tx)?;
-            write_position(tx, position).map(|()| swept)
+            write_position(tx, position).map(|()| (swept, is_dropping))
         })
     }
 

@@ -83,11 +83,12 @@ pub(super) fn wait_for(tx: &WriteTransaction, end: u64) -> Result<(), Error> {
 /// Continues the oldest sweep, if it is due. `behind` is the index that the regular deletion has reached. A sweep is
 /// due once that has passed the first record after the snapshot, because everything that the snapshot skipped is then
 /// old enough.
-pub(super) fn advance(tx: &WriteTransaction, behind: u64) -> Result<(), Error> {
+/// Returns whether one was due.
+pub(super) fn advance(tx: &WriteTransaction, behind: u64) -> Result<bool, Error> {
     let mut sweeps: Vec<Sweep> = stored(tx, SWEEPS)?.unwrap_or_default();
     let filled: u64 = stored(tx, FILLED)?.unwrap_or(0);
     let Some(sweep) = sweeps.first_mut().filter(|sweep| behind > sweep.before.max(filled)) else {
-        return Ok(());
+        return Ok(false);
     };
     let name = sweep.live();
     let live: Vec<SessionNo> = stored(tx, &name)?.ok_or_else(missing)?;
@@ -97,10 +98,11 @@ pub(super) fn advance(tx: &WriteTransaction, behind: u64) -> Result<(), Error> {
         sweeps.remove(0);
     }
     if sweeps.is_empty() {
-        forget(tx, SWEEPS)
+        forget(tx, SWEEPS)?;
     } else {
-        store(tx, SWEEPS, &sweeps)
+        store(tx, SWEEPS, &sweeps)?;
     }
+    Ok(true)
 }
 
 fn missing() -> Error {

@@ -15,12 +15,9 @@ use crate::error::Error;
 /// The approximate maximum size of a write, so that a vote does not wait long behind many entries.
 const BATCH_BYTES_MAX: usize = 8 << 20;
 
-/// How long the log must be idle before a committed position is written alone.
-const COMMITTED_WAIT: Duration = Duration::from_millis(20);
-
-/// While entries keep arriving, only every this many writes include the committed position. In redb the position is in
-/// a second table, so it costs the transaction another page.
-const COMMITTED_EVERY: u64 = 16;
+/// How long the log must be idle before a committed position is written alone. That is longer than the time between two
+/// ticks, so in a working cluster the position is always a part of the next entry's write.
+const COMMITTED_WAIT: Duration = Duration::from_secs(1);
 
 /// Called once, when the change is durable or has failed.
 pub type Done = Box<dyn FnOnce(Result<(), Error>) + Send>;
@@ -241,11 +238,9 @@ impl Queue {
             dones.push(done);
         }
         self.writes += 1;
-        let only_appends = !changes.is_empty() && changes.iter().all(|change| matches!(change, Change::Append(_)));
-        let is_due = !only_appends || self.writes.is_multiple_of(COMMITTED_EVERY);
         // Write the committed position only if no entries are waiting. It may refer to them, and must not reach the
         // disk before they do.
-        if is_due && self.waiting.is_empty() {
+        if self.waiting.is_empty() {
             changes.extend(self.committed.take().map(Change::Committed));
         }
         (changes, dones)

@@ -162,7 +162,7 @@ fn a_committed_position_is_written_soon_even_without_another_change() {
         log.save_committed(b"first".to_vec());
         log.save_committed(b"second".to_vec());
         let before = disk.counts().syncs;
-        tokio::time::sleep(Duration::from_millis(200)).await;
+        tokio::time::sleep(Duration::from_millis(1_200)).await;
         assert_eq!(disk.counts().syncs, before + 1, "one write for both");
         let (_, state) = RaftLog::open(Arc::new(disk.power_loss(PowerLoss::Nothing)))
             .await
@@ -339,14 +339,15 @@ fn a_steady_flow_of_entries_needs_one_sync_each_and_keeps_the_committed_position
             log.append(entries(index..index + 1), Box::new(|result| drop(done.send(result))));
             written.await.unwrap().unwrap();
             log.save_committed(index.to_le_bytes().to_vec());
-            tokio::time::sleep(Duration::from_millis(5)).await;
+            // As between the ticks of an idle cluster.
+            tokio::time::sleep(Duration::from_millis(500)).await;
         }
         assert_eq!(disk.counts().syncs - before, 100);
         let (_, state) = RaftLog::open(Arc::new(disk.power_loss(PowerLoss::Nothing)))
             .await
             .unwrap();
         let committed = u64::from_le_bytes(state.committed.unwrap().try_into().unwrap());
-        assert!((80..100).contains(&committed), "{committed}");
+        assert_eq!(committed, 98);
     });
 }
 

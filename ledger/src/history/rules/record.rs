@@ -28,6 +28,7 @@ impl Ledger {
             _ => false,
         };
         let host = host.filter(|_| !(is_nameless && self.supports(Feature::Erasure)));
+        self.has_news |= !event.is_routine();
         let content = LeafV1 {
             index,
             seq: self.meta.seq,

@@ -196,6 +196,18 @@ pub enum AuditEvent {
 }
 
 impl AuditEvent {
+    /// Whether this only records the start or the end of a session.
+    pub(crate) const fn is_routine(&self) -> bool {
+        matches!(
+            self,
+            Self::Granted { .. }
+                | Self::Ended { .. }
+                | Self::Identified { .. }
+                | Self::Charged { .. }
+                | Self::Resumed { .. }
+        )
+    }
+
     /// Whether the event is deleted when its own time is older than the retention of [`History::Sessions`]. This
     /// applies to a rejected acquire, a ticket that left its queue, a sign-in, `Unconfirmed`, and the start or end of an activation,
     /// which names a computer. It is false for the records of a session, which age by the session's end. It is also

@@ -122,7 +122,12 @@ pub(super) async fn export_audit(
         return Err(ApiError::field("size", "give the size of a checkpoint, above `start`"));
     }
     let erased = |range: &Range<u64>| api.cluster().ledger(|ledger| ledger.erased_records(range));
-    let (page, next) = read_page(api.cluster().history(), start, size, erased).await?;
+    let mut history = api.cluster().history();
+    if history.audit_kept().await.map_err(ApiError::internal)?.end < size {
+        // Another node has signed the checkpoint.
+        history = api.cluster().latest_history().await.map_err(ApiError::internal)?;
+    }
+    let (page, next) = read_page(history, start, size, erased).await?;
     Ok(Answer(AuditExportPage {
         lines: page.finish(|claims| api.signer().sign_audit_page(claims)),
         next: (next < size).then_some(next),
