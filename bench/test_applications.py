@@ -54,6 +54,20 @@ def test_idle_connections_do_not_block_new_acquires(node: Server, tmp_path: Path
         connection.close()
 
 
+def test_the_python_sdk_resumes_its_tls_session(node: Server, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    resumed, handshake = [], ssl.SSLSocket.do_handshake
+
+    def watched(sock: ssl.SSLSocket) -> None:
+        handshake(sock)
+        resumed.append(sock.session_reused)
+
+    monkeypatch.setattr(ssl.SSLSocket, "do_handshake", watched)
+    with usher_client.seat(**node.given, state_dir=tmp_path) as seat:
+        for _ in range(2):
+            seat.refresh()
+    assert resumed[:3] == [False, True, True]
+
+
 @pytest.mark.parametrize("options", [("close",), ("close", "--resume-tls"), ("leave",)], ids=" ".join)
 def test_bench_can_open_a_new_connection_for_each_call(node: Server, options: tuple[str, ...]) -> None:
     key = ("--license-key", node.given["license_key"])

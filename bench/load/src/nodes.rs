@@ -144,7 +144,7 @@ impl Nodes {
         Self { after_call, ..self }
     }
 
-    /// Makes clients resume their TLS sessions. The Rust SDK does this, and the Python SDK does not.
+    /// Makes clients resume their TLS sessions.
     pub fn resuming_tls(self) -> Result<Self, NodesError> {
         if let Some(plain) = self.all.iter().find(|node| node.tls_name.is_none()) {
             return Err(NodesError::NoTls(plain.url.clone()));

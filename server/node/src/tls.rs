@@ -8,6 +8,7 @@ use ledger::id::ClusterId;
 use pasted::{FileError, Wanted, read_pem};
 use raft::platform::BoxStream;
 use raft::{Authority, IdentityError, NodeKey};
+use rustls::CipherSuite;
 use rustls::ServerConfig;
 use rustls::crypto::{CryptoProvider, aws_lc_rs};
 use rustls::server::{ClientHello, ResolvesServerCert};
@@ -245,6 +246,7 @@ pub(crate) fn acceptor(resolver: Arc<dyn ResolvesServerCert>, further: &[&[u8]])
         .with_no_client_auth()
         .with_cert_resolver(resolver);
     config.alpn_protocols = PROTOCOLS.iter().chain(further).map(|it| it.to_vec()).collect();
+    config.ignore_client_order = true;
     // Use stateless session tickets. The default cache holds 256 TLS sessions, too few for clients that return after
     // minutes.
     config.ticketer = aws_lc_rs::Ticketer::new().expect("the operating system gives random numbers");
@@ -257,7 +259,10 @@ pub(crate) fn pair(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'stat
 }
 
 fn provider() -> Arc<CryptoProvider> {
-    Arc::new(aws_lc_rs::default_provider())
+    let mut provider = aws_lc_rs::default_provider();
+    // A handshake derives its keys with the suite's hash. Processors have instructions for SHA-256, but few for SHA-384.
+    (provider.cipher_suites).sort_by_key(|suite| suite.suite() != CipherSuite::TLS13_AES_128_GCM_SHA256);
+    Arc::new(provider)
 }
 
 #[cfg(test)]

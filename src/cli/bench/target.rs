@@ -41,7 +41,7 @@ pub(super) struct Target {
     #[arg(long, value_name = "HOW", default_value = "keep")]
     connection: AfterCall,
 
-    /// Resume TLS sessions, as all SDKs except that for Python do
+    /// Resume TLS sessions, as the SDKs do
     #[arg(long, requires = "connection")]
     resume_tls: bool,
 

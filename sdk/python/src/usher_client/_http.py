@@ -27,6 +27,7 @@ from ._proxies import Proxy, proxy_for, unused_setting
 from ._receiver import Receiver
 from ._server_choice import ServerChoice
 from ._tls import Authorities
+from ._tls_sessions import TlsSessions
 from ._version import __version__
 
 ANSWER_BYTES_MAX = 256 * 1024
@@ -189,12 +190,12 @@ class Transport:
             try:
                 proxy = proxy_for(server)
                 try:
-                    return _open(server, proxy, tls, timeout)
+                    return _open(server, proxy, tls, self._authorities.sessions, timeout)
                 except ssl.SSLCertVerificationError:
                     other = self._authorities.instead_of(tls)
                     if other is None:
                         raise
-                    return _open(server, proxy, other, timeout)
+                    return _open(server, proxy, other, self._authorities.sessions, timeout)
             except UsherError as error:
                 raise CallFailed(error, maybe_sent=False) from error
             except Exception as error:
@@ -210,7 +211,8 @@ class Transport:
         self, index: int, request: _Request, connection: http.client.HTTPConnection, deadline: float
     ) -> Response:
         server = self._servers[index]
-        receiver = self._last_receiver = Receiver(connection.sock, deadline)
+        sock = connection.sock
+        receiver = self._last_receiver = Receiver(sock, deadline)
         if request.may_send is not None and not request.may_send():
             connection.close()
             raise CallFailed(ConnectionFailed("The call was cancelled before it was sent."), maybe_sent=False)
@@ -223,6 +225,7 @@ class Transport:
             if server.scheme == "http" and receiver.peek(len(_TLS_ALERT)) == _TLS_ALERT:
                 raise _speaks_tls(server)
             answer = receiver.answer(connection)
+            self._authorities.sessions.keep(sock, server)
             if proxy is not None:
                 proxy.check_admitted(answer)
             response = _read(answer, deadline)
@@ -284,7 +287,9 @@ class Transport:
         return failure(f"{target} cannot be reached: {why or type(error).__name__}.")
 
 
-def _open(server: Server, proxy: Optional[Proxy], tls: Optional[ssl.SSLContext], timeout: float) -> Connected:
+def _open(
+    server: Server, proxy: Optional[Proxy], tls: Optional[ssl.SSLContext], sessions: TlsSessions, timeout: float
+) -> Connected:
     """Connect to the server, directly or through the proxy. The timeout starts after the DNS lookup."""
     target = proxy or server
     addresses = socket.getaddrinfo(target.host, target.port, 0, socket.SOCK_STREAM)
@@ -297,7 +302,7 @@ def _open(server: Server, proxy: Optional[Proxy], tls: Optional[ssl.SSLContext],
         else:
             if proxy is not None:
                 proxy.tunnel(sock, server)
-            sock = tls.wrap_socket(sock, server_hostname=server.host)
+            sock = sessions.wrap(tls, sock, server)
             connection = http.client.HTTPSConnection(server.host, server.port, context=tls)
     except BaseException:
         sock.close()

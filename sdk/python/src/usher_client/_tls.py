@@ -14,6 +14,7 @@ from . import _pasted
 from ._errors import ConfigurationError, ConnectionFailed, is_frozen
 from ._log import log
 from ._network import importing, is_forked, ssl
+from ._tls_sessions import TlsSessions
 
 # These variables are set for other programs, often to a company's CA only. So their CAs are trusted in addition to the
 # system's.
@@ -55,6 +56,7 @@ class Authorities:
         self._context: Optional[ssl.SSLContext] = None
         self._spare: Optional[ssl.SSLContext] = None
         self._used: List[str] = []
+        self.sessions = TlsSessions()
 
     def context(self) -> ssl.SSLContext:
         """Return the context for connections; raise `ConfigurationError` if the named file cannot be used."""
