@@ -24,6 +24,10 @@ from usher_kit import Client, Cluster, Json
 from usher_kit.figures import origin_of, record, samples
 
 ALLOWANCE = 10**15
+# The threads of wrk and of pgbench.
+THREADS = 2
+# Far more than the clients, so that a hold has one report in progress.
+HOLDS = 1_000
 # After the rounds, usher spends this many more, to show its memory.
 SPENDS = int(os.environ.get("SPENDS") or 10_000_000)
 
@@ -89,7 +93,7 @@ def sell(admin: Client, count: int) -> list[str]:
 
 def usher_load(settings: Settings, cluster: Cluster, keys: list[str], data: Path) -> Load:
     leader = cluster.leader()
-    client, spenders = leader.client(), keys * -(-settings.clients // len(keys))
+    client, spenders = leader.client(), keys * (HOLDS // len(keys))
     seats = [
         client.must("POST", "/licenses/acquire", {"license_key": key, "hardware_id": f"computer-{number}"})
         for number, key in enumerate(spenders)
@@ -101,19 +105,9 @@ def usher_load(settings: Settings, cluster: Cluster, keys: list[str], data: Path
             client.must("POST", "/meters/open", {"session_id": it["session_id"], "meter": "pages"}) for it in seats
         )
         (data / "holds").write_text("".join(f"{hold['hold_id']}\n" for hold in holds))
-        clients, url = str(settings.clients), f"{leader.url}/api/v1/meters/report"
-        wrk: list[str | Path] = [
-            "wrk",
-            "-t",
-            clients,
-            "-c",
-            clients,
-            "-d",
-            settings.duration,
-            "-s",
-            data / "reports.lua",
-        ]
-        return rate([*wrk, url, "--", data / "holds", clients], r"Requests/sec: +([\d.]+)")
+        options = f"-t {THREADS} -c {settings.clients} -d {settings.duration}".split()
+        script: list[str | Path] = ["-s", data / "reports.lua", f"{leader.url}/api/v1/meters/report"]
+        return rate(["wrk", *options, *script, "--", data / "holds", str(THREADS)], r"Requests/sec: +([\d.]+)")
 
     return load
 
@@ -121,7 +115,7 @@ def usher_load(settings: Settings, cluster: Cluster, keys: list[str], data: Path
 def postgres_load(settings: Settings, needs: Needs, sockets: Path, licenses: int, data: Path) -> Load:
     psql(needs, sockets, "usher_classic", TABLES.format(allowance=ALLOWANCE, licenses=licenses))
     (data / "spend.sql").write_text(SPEND_IN_SQL.format(licenses=licenses))
-    options = f"-n -M prepared -j 2 -U usher -c {settings.clients} -T {seconds(settings.duration):.0f}".split()
+    options = f"-n -M prepared -j {THREADS} -U usher -c {settings.clients} -T {seconds(settings.duration):.0f}".split()
     command = [needs.postgres_bin / "pgbench", *options, "-h", sockets, "-f", data / "spend.sql", "usher_classic"]
     return lambda: rate(command, r"tps = ([\d.]+)")
 

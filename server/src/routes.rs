@@ -59,9 +59,9 @@ impl Subjects {
         base_path::mounted(self.api.clone(), around(&self.api, router).with_state(self.api.clone()))
     }
 
-    /// Answers seat calls without a router, and leaves all other requests to `router`.
+    /// Answers the frequent calls without a router, and leaves all other requests to `router`.
     pub fn seats_before(&self, router: Router) -> Direct {
-        Direct::before(router, self.seats.clone())
+        Direct::before(router, self.seats.clone(), usher_meters::DIRECT_REPORT)
     }
 }
 

@@ -57,11 +57,16 @@ fn computer(hold: &Hold) -> (LicenseId, MeterId, HolderKey) {
     (hold.license, MeterId::of(&hold.meter), hold.computer)
 }
 
-fn with_allowance(hold: &Hold) -> impl Iterator<Item = (LicenseId, MeterId, u64, HoldId)> {
+/// The periods of whose allowance a hold has a part.
+fn periods(hold: &Hold) -> impl Iterator<Item = u64> {
     hold.portions.iter().filter_map(|portion| match portion.source {
-        Source::Allowance(period_no) => Some((hold.license, MeterId::of(&hold.meter), period_no, hold.id)),
+        Source::Allowance(period_no) => Some(period_no),
         _ => None,
     })
+}
+
+fn with_allowance(hold: &Hold) -> impl Iterator<Item = (LicenseId, MeterId, u64, HoldId)> {
+    periods(hold).map(|period_no| (hold.license, MeterId::of(&hold.meter), period_no, hold.id))
 }
 
 fn replace<K: Ord>(set: &mut BTreeSet<K>, old: Option<K>, new: Option<K>) {
@@ -82,6 +87,18 @@ impl Index {
         let sum = self.computers.entry(computer(hold)).or_default();
         sum.holds += 1;
         sum.offline += hold.offline;
+    }
+
+    /// Most reports change only the deadline in the indexes.
+    fn change_hold(&mut self, old: &Hold, new: &Hold) {
+        let is_same_computer = (old.license, &old.meter, old.computer) == (new.license, &new.meter, new.computer);
+        if is_same_computer && old.offline == new.offline && periods(old).eq(periods(new)) {
+            let deadline = |hold: &Hold| Some((hold.deadline, hold.id));
+            replace(&mut self.deadlines, deadline(old), deadline(new));
+        } else {
+            self.remove_hold(old);
+            self.add_hold(new);
+        }
     }
 
     fn remove_hold(&mut self, hold: &Hold) {
@@ -150,10 +167,10 @@ impl MeterTables {
     }
 
     pub(crate) fn put_hold(&mut self, hold: Hold) {
-        if let Some(old) = self.holds.get(hold.id) {
-            self.index.remove_hold(old);
+        match self.holds.get(hold.id) {
+            Some(old) => self.index.change_hold(old, &hold),
+            None => self.index.add_hold(&hold),
         }
-        self.index.add_hold(&hold);
         self.holds.put(hold);
     }
 

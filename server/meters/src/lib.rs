@@ -17,6 +17,10 @@ use usher_api::auth::access::staff;
 use usher_api::auth::cost::Cost::{List, Page};
 use usher_api::auth::cost::PublicCost;
 use usher_api::routes::{Routes, routes};
+use usher_seats::direct;
+
+/// Answers a report without the router.
+pub const DIRECT_REPORT: direct::Report = |direct, request| direct.call(direct::REPORT, holds::report_use, request);
 
 pub fn routes() -> Routes<Api> {
     Routes::default()

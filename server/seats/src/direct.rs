@@ -1,6 +1,6 @@
-//! Passes seat calls to their handlers without the router.
+//! Passes seat calls and the reports of meters to their handlers without the router.
 //!
-//! Seat calls are nearly all of a node's requests, and the router allocates memory for each of its layers. The router
+//! These are nearly all of a node's requests, and the router allocates memory for each of its layers. The router
 //! also has these routes, for the OpenAPI document, for other HTTP methods, and for paths below a base path.
 
 use std::panic::AssertUnwindSafe;
@@ -23,17 +23,22 @@ const ACQUIRE: &str = "/api/v1/licenses/acquire";
 const HEARTBEAT: &str = "/api/v1/licenses/heartbeat";
 const RELEASE: &str = "/api/v1/licenses/release";
 const CHECK: &str = "/api/v1/activations/check";
+pub const REPORT: &str = "/api/v1/meters/report";
+
+/// Answers [`REPORT`], whose handler is in a later crate.
+pub type Report = fn(&Direct, Request) -> BoxFuture<'static, Response>;
 
 /// All routes of the API port.
 pub struct Direct {
     api: SeatsApi,
+    report: Report,
     router: Router,
 }
 
 impl Direct {
-    /// Answers seat calls, and leaves all other requests to `router`.
-    pub const fn before(router: Router, api: SeatsApi) -> Self {
-        Self { api, router }
+    /// Answers the frequent calls, and leaves all other requests to `router`.
+    pub const fn before(router: Router, api: SeatsApi, report: Report) -> Self {
+        Self { api, report, router }
     }
 
     /// Runs a handler with the same middleware as the router.
@@ -63,6 +68,7 @@ impl Routes for Direct {
             (&Method::DELETE, RELEASE) => self.call(RELEASE, release_seat, request),
             (&Method::POST, RELEASE) => self.call(RELEASE, release_seat_by_post, request),
             (&Method::POST, CHECK) => self.call(CHECK, check_permit, request),
+            (&Method::POST, REPORT) => (self.report)(self, request),
             _ => self.router.answer(request),
         }
     }

@@ -1,7 +1,7 @@
 //! Acquire, renew and release seats. These calls need no API token: the license key, and then the secret session id,
 //! authorise them.
 //!
-//! Reading order: `direct` passes seat calls to their handlers without a router; `heartbeat` is the shortest path;
+//! Reading order: `direct` passes the frequent calls to their handlers without a router; `heartbeat` is the shortest path;
 //! `acquire`, `call` and `admission` are the path of an acquire.
 //!
 //! Before a node proposes an acquire, it asks its ledger what the command would do. It then charges the command's bytes
