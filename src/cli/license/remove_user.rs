@@ -4,7 +4,7 @@ use ledger::sharing::is_same_account;
 use serde::Serialize;
 use serde_json::json;
 
-use super::removed_users::{Reach, Users, deny};
+use super::removed_users::{Reach, Users, deny, for_each};
 use crate::cli::Answered;
 use crate::cli::cells::{minute, text, yes};
 use crate::cli::listing::all_items;
@@ -47,7 +47,7 @@ pub(super) async fn run(client: &Client, output: Output, users: &Users) -> Answe
             "If {number} is the number of an account without a name, remove '#{number}' too."
         ));
     }
-    let mut done = Vec::new();
+    let mut floating = Vec::new();
     for license in licenses {
         if has_activations(&license.seat()) {
             remark(&format!(
@@ -55,9 +55,10 @@ pub(super) async fn run(client: &Client, output: Output, users: &Users) -> Answe
                 license.pool().unwrap_or_else(|| license.id())
             ));
         } else if license.status() != "revoked" {
-            done.push(remove(client, &license, &names).await?);
+            floating.push(license);
         }
     }
+    let done = for_each(&floating, async |license| remove(client, license, &names).await).await?;
     let mut disabled = Vec::new();
     for address in names.iter().filter(|name| name.contains('@')) {
         disabled.extend(disable(client, address, &done).await?.then_some(address));

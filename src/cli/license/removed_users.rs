@@ -1,6 +1,7 @@
 //! What `remove-user` and `restore-user` share: their arguments, and the group of removed users in a license's rules.
 
 use clap::Args;
+use futures::{StreamExt, TryStreamExt, stream};
 use ledger::sharing::REMOVED_USERS as GROUP;
 use serde_json::json;
 
@@ -116,6 +117,16 @@ pub(super) async fn deny(client: &Client, license: &str, names: &[String]) -> Re
     // address.
     system_users.extend_from_slice(names);
     save(client, license, &old, [users, system_users]).await
+}
+
+/// Works on several licenses at once, so that their changes share commits. The results are in the same order.
+pub(super) async fn for_each<T>(
+    licenses: &[License],
+    work: impl AsyncFn(&License) -> Result<T, CallError>,
+) -> Result<Vec<T>, CallError> {
+    const AT_ONCE: usize = 8;
+    let started = licenses.iter().map(|license| work(license));
+    stream::iter(started).buffered(AT_ONCE).try_collect().await
 }
 
 /// Takes the names out of a license's group of removed users. Returns whether it had one of them.

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::removed_users::{Reach, Users, allow};
+use super::removed_users::{Reach, Users, allow, for_each};
 use crate::cli::Answered;
 use crate::cli::cells::cell;
 use crate::cli::output::{Output, remark};
@@ -22,13 +22,12 @@ pub(super) async fn run(client: &Client, output: Output, users: &Users) -> Answe
         licenses,
         has_later_pools,
     } = users.begin(client, false).await?;
-    let mut restored = Vec::new();
-    for license in licenses {
+    let restore = async |license: &License| {
         let has_rules = !has_activations(&license.seat()) && license.status() != "revoked";
-        if has_rules && allow(client, &license.id(), &names).await? {
-            restored.push(license);
-        }
-    }
+        Ok((has_rules && allow(client, &license.id(), &names).await?).then(|| license.clone()))
+    };
+    let restored = for_each(&licenses, restore).await?;
+    let restored: Vec<License> = restored.into_iter().flatten().collect();
     let item = |it: &License| json!({"license": it.id(), "customer": it.customer().name()});
     let answer = json!({"items": restored.iter().map(item).collect::<Vec<_>>(), "later_pools": has_later_pools});
     output.answer(&answer, |page| table(*page, COLUMNS, &restored))?;
