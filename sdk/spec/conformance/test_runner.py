@@ -61,7 +61,7 @@ BUGS = {
         test_permits.test_a_replayed_permit_gains_no_days,
     ),
     "a mistyped key is kept": (
-        "_engine.py",
+        "_runner.py",
         "checks.is_of_key and ",
         "",
         test_permits.test_a_wrong_key_does_not_delete_a_permit,

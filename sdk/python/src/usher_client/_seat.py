@@ -32,6 +32,7 @@ from ._permit import Permit
 from ._permit_calls import PermitCalls
 from ._protocol import PASS_OVER_SECONDS, Pace, Protocol
 from ._reactivation import Reactivation
+from ._runner import Runner
 from ._settings import Settings, new_instance
 from ._slots import own_slot
 from ._state import Phase, Standing
@@ -340,7 +341,7 @@ class _Seat(Terms):
         headers = {name: value for name, value in identity.headers.items() if name != "Usher-Replace"}
         again = Exchange(transport, replace(identity, headers=headers), verifier, self._clock)
         reactivation = Reactivation(again, settings.timeout, self._clock, new_request_id)
-        return Engine(
+        return Runner(
             Protocol(pace, chance=chance(), new_id=new_request_id),
             Exchange(transport, identity, verifier, self._clock),
             store,

@@ -1,6 +1,6 @@
 """The life of a seat as a state machine: it takes events and returns actions. It has no clock, socket or thread.
 
-`_engine` runs the state machine: it reads the clocks, makes the calls and reports the answers. Every event comes
+`_runner` runs the state machine: it reads the clocks, makes the calls and reports the answers. Every event comes
 with the clocks' readings at that moment. Read `start`, `answered`, `woke` and `release` first. With a borrowed seat,
 no calls are made until shortly before the loan ends. An acquire that waits in the queue stays in the phase STARTING.
 
