@@ -144,7 +144,7 @@ def history(node: Node, admin: Client, size: int) -> Cases:
 
 
 def catalogue(node: Node, admin: Client, size: int) -> Cases:
-    """One plan with `size` licenses, each of its own customer. A user is removed from the first tenth."""
+    """One plan with `size` licenses, each with its own customer. A user is removed from the first tenth."""
     node.command("import", table(node, range(size // 10)))
     yield from leaver(node, "licenses", "ann@example.com")
     rest = partial(node.command, "import", table(node, range(size // 10, size)))

@@ -1,7 +1,7 @@
 //! When the changed rows are written to disk.
 //!
 //! The log makes a change durable, so a checkpoint can wait. The longer it waits, the more heartbeats share a page. It
-//! comes sooner if somebody waits for it, or if a restart would have much to replay.
+//! comes sooner if a reader waits for it, or if a restart would have much to replay.
 
 use std::io;
 use std::time::Duration;
