@@ -10,8 +10,6 @@ from __future__ import annotations
 
 import datetime
 import json
-import os
-import statistics
 import subprocess
 import sys
 import time
@@ -20,12 +18,12 @@ from pathlib import Path
 
 from harness import arguments_of, tell, write_results
 from usher_kit import Cluster, Json, cluster_on_disk, environment, expect
-from usher_kit.figures import origin_of, record, samples
+from usher_kit.figures import origin_of, record
 
 INTERVAL = 300
 STEADY_SECONDS = 90
 AWAY_SECONDS = 600
-STEPS = (50_000, 100_000, 200_000, 300_000, 400_000, 500_000, 750_000, 1_000_000)
+STEPS = (100_000, 300_000, 500_000, 750_000, 1_000_000)
 # The load during the fault tests, which two slow cores can also serve.
 APPLICATIONS_IN_FAULTS = 100_000
 PARTS = ("steady", "failover", "outage")
@@ -54,16 +52,6 @@ def stay_away(cluster: Cluster) -> float:
 FAULTS = {"failover": (kill_leader, 10 + INTERVAL), "outage": (stay_away, INTERVAL + AWAY_SECONDS + INTERVAL)}
 
 
-def bytes_written(folder: Path) -> int:
-    """The bytes written to the folder's disk. A process's own counter is too high: it adds up to 2 MiB of cache for
-    each changed page.
-    """
-    device = folder.stat().st_dev
-    counters = Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat")
-    expect(counters.exists(), "TMPDIR is on a disk with counters", folder)
-    return 512 * int(counters.read_text().split()[6])
-
-
 def run(usher: Path, build: Path, applications: int, seconds: int, fault: Fault | None = None) -> Json:
     """One measurement on a new cluster."""
     tell(f"{build}: {applications} applications")
@@ -73,14 +61,14 @@ def run(usher: Path, build: Path, applications: int, seconds: int, fault: Fault 
             *(usher, "bench", "live", "--license-key", cluster.facts["bulk_license_key"], "-o", "json"),
             *("--sessions", applications, "--interval", f"{INTERVAL}s", "--duration", f"{seconds}s"),
             *("--connection", "close", "--clients", 256),
-            *("--ops-url", ",".join(node["ops"] for node in cluster.facts["nodes"])),
+            # After a fault, each application needs a full handshake.
+            *(() if fault else ("--resume-tls",)),
         ]
         pipe, variables = subprocess.PIPE, environment() | cluster.variables
         with subprocess.Popen(list(map(str, words)), env=variables, stdout=pipe, stderr=pipe, text=True) as load:
             try:
                 assert load.stderr and load.stdout
                 expect(any("are live" in line for line in load.stderr), "the sessions are acquired")
-                written = 0 if fault else bytes_written(cluster.nodes[0].data)
                 back_at = fault(cluster) if fault else 0
                 told = json.load(load.stdout)
             finally:
@@ -89,27 +77,10 @@ def run(usher: Path, build: Path, applications: int, seconds: int, fault: Fault 
         result = {"applications": applications, "errors": told["beating"]["errors"]}
         result |= {name: told[f"heartbeats_{name}"] for name in ("kept", "late", "repeated", "unanswered")}
         result["lost"] = told["sessions_lost"]
-        # An overloaded node may not have answered the request for its metrics.
-        if not fault and all(it["cpu_seconds"] for it in told["beating"]["processes"]):
-            result |= costs(cluster, told, written)
         if fault and told["recovered_at"]:
             result["back_seconds"] = datetime.datetime.fromisoformat(told["recovered_at"]).timestamp() - back_at
     print(json.dumps(result), file=sys.stderr)
     return result
-
-
-def costs(cluster: Cluster, told: Json, written_before: int) -> Json:
-    """Returns the resources that the nodes and the load generator use per heartbeat. Bytes written are per node."""
-    calls, processes = samples(told["heartbeats_kept"], "heartbeat"), told["beating"]["processes"]
-    spent = {it["process"]: round(it["cpu_seconds"] / calls * 1e6) for it in processes}
-    p99s = samples([p99 for p99 in told["beating"]["history"]["p99_ms"] if p99 is not None], "heartbeat")
-    return {
-        "load_us_per_call": spent.pop("usher bench"),
-        "nodes_us_per_call": sorted(spent.values(), reverse=True),
-        "bytes_per_call": (bytes_written(cluster.nodes[0].data) - written_before) // len(cluster.nodes) // calls,
-        "resident_bytes": max(node.memory() for node in cluster.nodes),
-        "p99_ms": {"median": statistics.median(p99s), "worst": max(p99s)},
-    }
 
 
 def measure(usher: Path, build: Path, part: str, applications: list[int] | None) -> list[Json]:

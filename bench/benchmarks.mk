@@ -31,6 +31,9 @@ figures: $(KIT) ## Write the tables of the README and the manual from what bench
 bench-peers: $(if $(findstring classic,$(or $(SYSTEMS),classic)),debian/classic-server) measured-binary ## Compare usher with etcd and a classic server: see bench/peers/README.md
 	$(if $(BINARY),USHER=$(BINARY)) $(PYTHON) bench/peers/run.py
 
+bench-running: measured-binary ## Measure what running applications cost each node, beside etcd: BEFORE=path COUNT="n n" ONLY="system …" (10 minutes for each build)
+	$(if $(BINARY),USHER=$(BINARY)) $(PYTHON) bench/peers/running.py
+
 bench-meters: debian/classic-server debian/wrk measured-binary ## Compare spends with a PostgreSQL row and Redis: see bench/peers/README.md
 	$(if $(BINARY),USHER=$(BINARY)) $(PYTHON) bench/peers/meters.py
 

@@ -13,7 +13,7 @@ import statistics
 import sys
 from collections.abc import Iterator
 
-from applications import STEADY_SECONDS
+from applications import INTERVAL
 from usher_kit import REPOSITORY, Json
 from usher_kit.figures import FIGURES
 
@@ -40,6 +40,15 @@ METERS = {
     "usher": "usher: 3 nodes, written to 2 disks",
     "PostgreSQL": "PostgreSQL: a row and an idempotency key, on 1 disk",
     "Redis": "Redis: a Lua script with an idempotency key, on 1 disk",
+}
+
+# `BEFORE` is the last release.
+RUNNING = {
+    "usher": "usher",
+    "usher-full": "usher, full handshakes",
+    "before1": "usher 0.5.0",
+    "before1-full": "usher 0.5.0, full handshakes",
+    "etcd": "etcd",
 }
 
 LISTS = {
@@ -217,24 +226,23 @@ def meters(figures: Json) -> str:
 
 
 def applications(figures: Json) -> str:
-    measured = figures["bench-applications steady"]
+    measured = figures["bench-running"]
 
     def row(run: Json) -> Row:
-        rate = run["kept"] / STEADY_SECONDS
-        leader, follower, _ = (f"{us * rate / 1e6:.2f}" for us in run["nodes_us_per_call"])
+        leader, follower, _ = run["cores"]
+        rate = run["applications"] / INTERVAL
         return (
             f"{run['applications']:,}",
-            number(rate),
-            f"{leader}, {follower}",
-            f"{number(run['bytes_per_call'] * rate / 1e6)} MB/s",
-            f"{number(run['resident_bytes'] / 2**20)} MiB",
-            f"{number(run['p99_ms']['median'])}, {number(run['p99_ms']['worst'])} ms",
-            f"{run['late']:,} of {run['kept']:,}",
+            RUNNING[run["system"]],
+            f"{leader:.3f}, {follower:.3f}",
+            f"{number(sum(run['cores']) / rate * 1e6)} µs" if rate else "",
+            f"{number(run['bytes_per_second'] / 1000)} KB/s",
+            f"{run['resident_mib']} MiB",
         )
 
-    head = ("applications", "answers per second", "cores of the leader, of a follower", "written by a node")
-    rows = [row(run) for run in measured["results"]["runs"] if "nodes_us_per_call" in run]
-    return table((*head, "memory of a node", "p99: median, worst", "late"), rows) + origin([measured])
+    head = ("applications", "system", "cores of the leader, of a follower", "all nodes, for a heartbeat")
+    rows = [row(run) for run in measured["results"]["runs"] if run["system"] in RUNNING]
+    return table((*head, "written by a node", "memory of a node"), rows) + origin([measured])
 
 
 def coverage(figures: Json) -> str:

@@ -77,7 +77,7 @@ impl VirtualClient {
         self.acquires += 1;
         let session = format!("ses_{:06}{:010}", self.number, self.acquires);
         let key = format!("{SESSIONS}{session}");
-        let value = self.session_row(0);
+        let value = session_row(self.number, 0);
         let begun = Instant::now();
         for step in 0..self.seats {
             let seat = format!("{SEATS}{}", (self.number + step) % self.seats);
@@ -101,7 +101,7 @@ impl VirtualClient {
         let begun = Instant::now();
         let request = PutRequest {
             key: held.key.as_bytes().to_vec(),
-            value: self.session_row(beat).into_bytes(),
+            value: session_row(self.number, beat).into_bytes(),
         };
         let PutResponse {} = self.call(Method::Put, &request).await?;
         self.measure.answered("heartbeat", self.wire.node(), begun);
@@ -123,14 +123,6 @@ impl VirtualClient {
         Ok(())
     }
 
-    /// The stored data of a session: about as many bytes as a heartbeat in usher's log.
-    fn session_row(&self, beat: u32) -> String {
-        format!(
-            r#"{{"license":"lic_s8wfrxgw9qhqztwn906m9304rr","holder":"bench-{:06}","beat":{beat:013}}}"#,
-            self.number
-        )
-    }
-
     /// Repeats a call until it is answered. Each failed attempt is counted.
     async fn call<A: Message + Default>(&mut self, method: Method, message: &impl Message) -> Result<A, Over> {
         for _ in 0..TRIES_MAX {
@@ -148,4 +140,9 @@ impl VirtualClient {
         sleep(TRY_AGAIN_AFTER).await;
         self.wire.turn();
     }
+}
+
+/// The stored data of a session: about as many bytes as a heartbeat in usher's log.
+pub(crate) fn session_row(client: u64, beat: u32) -> String {
+    format!(r#"{{"license":"lic_s8wfrxgw9qhqztwn906m9304rr","holder":"bench-{client:06}","beat":{beat:013}}}"#)
 }

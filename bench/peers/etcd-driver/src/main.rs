@@ -1,11 +1,13 @@
 //! The load of `usher bench` for etcd: virtual clients that acquire, renew and release seats in a closed loop.
 //!
 //! `client` is a virtual client, `nodes` and `wire` its connection, `messages` the protocol, and `measure` records the results.
+//! `running` is the load of `usher bench live` instead.
 
 mod client;
 mod measure;
 mod messages;
 mod nodes;
+mod running;
 mod wire;
 
 use std::path::PathBuf;
@@ -36,6 +38,10 @@ struct Arguments {
     /// Make a new TLS connection for each call, and trust the CA in this file
     #[arg(long, value_name = "FILE")]
     cacert: Option<PathBuf>,
+
+    /// Simulate this many running applications instead, which resume their TLS sessions. Their keys remain
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    applications: Option<u32>,
 
     /// Number of concurrent clients
     #[arg(long, value_name = "N", default_value_t = 64)]
@@ -85,7 +91,8 @@ async fn main() -> anyhow::Result<()> {
         !arguments.duration.is_zero(),
         "--duration: expected a duration greater than zero"
     );
-    let nodes = Arc::new(Nodes::new(arguments.endpoints.clone(), arguments.cacert.as_deref())?);
+    let (cacert, resumes) = (arguments.cacert.as_deref(), arguments.applications.is_some());
+    let nodes = Arc::new(Nodes::new(arguments.endpoints.clone(), cacert, resumes)?);
     let mut asking = Wire::new(&nodes, 0);
     let before = held(&mut asking).await?;
     ensure!(
@@ -93,13 +100,16 @@ async fn main() -> anyhow::Result<()> {
         "--endpoints: this etcd already has {before} seats or sessions; use a new one"
     );
 
-    let measure = run(&arguments, &nodes).await?;
+    let measure = match arguments.applications {
+        Some(count) => running::run(&nodes, count, arguments.clients, arguments.duration).await?,
+        None => run(&arguments, &nodes).await?,
+    };
     let report = measure.to_json(usize::try_from(arguments.clients)?, &nodes.addresses);
     println!("{}", json!({"runs": [report]}));
 
     let after = held(&mut asking).await?;
     ensure!(
-        after == 0,
+        after == i64::from(arguments.applications.unwrap_or(0)),
         "{after} seats or sessions remain, so the figures are not comparable"
     );
     ensure!(report["answers"] != 0, "no call succeeded; check --endpoints");

@@ -32,10 +32,10 @@ pub(crate) struct Nodes {
 
 impl Nodes {
     /// With `cacert`, each call gets a new TLS connection from another loopback address.
-    pub(crate) fn new(addresses: Vec<String>, cacert: Option<&Path>) -> anyhow::Result<Self> {
+    pub(crate) fn new(addresses: Vec<String>, cacert: Option<&Path>, resumes: bool) -> anyhow::Result<Self> {
         Ok(Self {
             addresses,
-            tls: cacert.map(trusting).transpose()?,
+            tls: cacert.map(|it| trusting(it, resumes)).transpose()?,
             connections: AtomicU32::new(0),
         })
     }
@@ -60,7 +60,7 @@ impl Nodes {
     }
 }
 
-fn trusting(cacert: &Path) -> anyhow::Result<TlsConnector> {
+fn trusting(cacert: &Path, resumes: bool) -> anyhow::Result<TlsConnector> {
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_file(cacert)?)?;
     let provider = CryptoProvider {
@@ -69,7 +69,9 @@ fn trusting(cacert: &Path) -> anyhow::Result<TlsConnector> {
     };
     let builder = ClientConfig::builder_with_provider(provider.into()).with_safe_default_protocol_versions()?;
     let mut config = builder.with_root_certificates(roots).with_no_client_auth();
-    config.resumption = Resumption::disabled();
+    if !resumes {
+        config.resumption = Resumption::disabled();
+    }
     config.alpn_protocols = vec![b"h2".to_vec()];
     Ok(Arc::new(config).into())
 }
