@@ -155,7 +155,8 @@ impl Fixture {
                 "project": "wing", "system_user": "ann",
             }),
             "OwnLoanRequest" => json!({
-                "seat": self.valid("AcquireRequest"), "request": "borrow_0", "days": 1, "extends": "return_0",
+                "seat": self.valid("AcquireRequest"), "request": "borrow_0", "days": 1,
+                "extends": format!("return_{}", "0".repeat(32)),
             }),
             "ReturnRequest" => json!({"return_code": "return_0"}),
             "SetUpLink" => json!({"secret": "inv_0"}),
