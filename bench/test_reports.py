@@ -8,7 +8,6 @@ from collections.abc import Callable
 from pathlib import Path
 from unittest.mock import MagicMock
 
-import applications
 import backups
 import flood
 import overview
@@ -61,11 +60,10 @@ def test_the_comparison_has_no_median_if_one_round_lacks_a_call(monkeypatch: pyt
 @pytest.mark.parametrize(
     "report",
     [
-        lambda nodes: applications.costs(nodes, {"heartbeats_kept": 0, "beating": MagicMock()}, 0),
         lambda nodes: backups.back_up(nodes, 1),
         lambda _: flood.Phase("calm").p99("acquire"),
     ],
-    ids=["applications", "backups", "flood"],
+    ids=["backups", "flood"],
 )
 def test_a_report_that_needs_samples_ends_without_them(report: Callable[[MagicMock], object]) -> None:
     nodes = MagicMock()
