@@ -1,7 +1,7 @@
 //! When the changed rows are written to disk.
 //!
 //! The log makes a change durable, so a checkpoint can wait. The longer it waits, the more heartbeats share a page. It
-//! comes sooner if a reader waits for it, or if a restart would have much to replay.
+//! comes sooner if a reader waits for it, or after many calls.
 
 use std::io;
 use std::time::Duration;
@@ -20,8 +20,9 @@ const CHECKPOINT_EVERY: Duration = Duration::from_secs(30);
 /// The interval while a checkpoint is wanted soon.
 const WANTED_EVERY: Duration = Duration::from_secs(1);
 
-/// A checkpoint is wanted after this many calls, even if they have changed the same few rows.
-const REPLAYED_CALLS_MAX: usize = 20_000;
+/// A checkpoint is wanted after this many calls. A restart replays them, and each can change another page. A larger
+/// checkpoint is synced in large pieces, for which the log waits.
+const UNWRITTEN_CALLS_MAX: usize = 3_000;
 
 /// This many changed rows cause an earlier checkpoint. Nothing is applied while the changes are copied, which takes
 /// about 0.3 µs per row: 6 ms for this many, while the disk keeps up.
@@ -76,7 +77,7 @@ impl Machine {
     fn checkpoint_wait(&self) -> Option<Duration> {
         let is_needed_here = self.shared.feed.has_subscribers() || self.shared.file.is_dropping() || self.is_erasing();
         let state = self.state();
-        let is_wanted = is_needed_here || state.ledger.has_news() || state.unwritten_calls >= REPLAYED_CALLS_MAX;
+        let is_wanted = is_needed_here || state.ledger.has_news() || state.unwritten_calls >= UNWRITTEN_CALLS_MAX;
         (!has_many_changes(&state)).then_some(if is_wanted { WANTED_EVERY } else { CHECKPOINT_EVERY })
     }
 
@@ -263,7 +264,7 @@ mod tests {
         assert_eq!(machine.checkpoint_wait(), Some(WANTED_EVERY));
         drop(console);
 
-        let sessions = vec![ledger::id::SessionNo::new(5); REPLAYED_CALLS_MAX];
+        let sessions = vec![ledger::id::SessionNo::new(5); UNWRITTEN_CALLS_MAX];
         apply(&machine, START, [Command::Heartbeat { sessions }]);
         assert_eq!(machine.checkpoint_wait(), Some(WANTED_EVERY));
         machine.checkpoint().await.unwrap();
