@@ -430,11 +430,12 @@ fn valid_for_billing(schema: &str, sold: &Sold) -> Option<Value> {
 /// The valid bodies for meters.
 fn valid_for_meters(schema: &str) -> Option<Value> {
     let (session, hold) = (format!("sid_{}", "0".repeat(26)), format!("hold_{}", "0".repeat(40)));
+    let loan = format!("return_{}", "0".repeat(32));
     Some(match schema {
         "NewHold" => {
-            json!({"session_id": session, "permit": "a.b.c", "loan": "return_0", "meter": "pages", "replaces": hold})
+            json!({"session_id": session, "permit": "a.b.c", "loan": loan, "meter": "pages", "replaces": hold})
         }
-        "BalanceRequest" => json!({"session_id": session, "permit": "a.b.c", "loan": "return_0", "meter": "pages"}),
+        "BalanceRequest" => json!({"session_id": session, "permit": "a.b.c", "loan": loan, "meter": "pages"}),
         "UseReport" => json!({
             "hold_id": hold, "sequence": 1, "total": 1, "ceiling": 1, "ahead": 1, "offline": true, "not_counted": 0,
             "end": "close",

@@ -33,9 +33,10 @@ impl Seat {
         permit: Option<&str>,
         loan: Option<&str>,
     ) -> Result<Self, ApiError> {
+        let loan = loan.map(|code| loan_of("loan", code)).transpose()?;
         let hash = match (session, permit, loan) {
             (Some(SessionSecret(secret)), None, None) => secret.hash(),
-            (None, None, Some(code)) => loan_of("loan", code)?,
+            (None, None, Some(loan)) => loan,
             (None, Some(permit), None) => {
                 let claims = own_permit(api, permit);
                 return claims.and_then(|it| Self::of_permit(&it)).ok_or_else(foreign);
