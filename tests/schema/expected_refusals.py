@@ -186,7 +186,7 @@ EXPECTED = [
     Expected("no address once normalised", "*", "*", "^it (is incomplete|is too long|contains more than).*one address"),
     # A schema cannot describe the keys that exist, or the contents of a table.
     Expected("no key", "list_licenses", "License-Key", "copy it again|is empty"),
-    Expected("no key", "*", "license_key", "check digits|copy it again|is empty"),
+    Expected("no key", "*", "*license_key", "check digits|copy it again|is empty"),
     Expected("a link without a secret", "*", "secret", "^expected the part of the link after"),
     Expected("no image", "set_logo", "file", "base64$|PNG or JPEG"),
     Expected("unknown variable", "*_product", "activation_text", "^unknown variable|^empty; write"),
