@@ -117,7 +117,7 @@ async fn an_ended_license_gets_the_free_plan_with_the_setting_and_no_import_chan
     let plan = fall_back_to(&server, json!("coditect:free")).await;
     assert_eq!(
         plan["warnings"][0]["problem"],
-        "gives the plan Free to 1 ended license now"
+        "also gives the plan Free to licenses that have already ended"
     );
     fallen(&server, &path).await;
 
@@ -127,5 +127,8 @@ async fn an_ended_license_gets_the_free_plan_with_the_setting_and_no_import_chan
         assert_eq!(report["licenses"][0]["state"], "unchanged", "{report}");
     }
     assert!(fall_back_to(&server, Value::Null).await["falls_back_to"].is_null());
-    assert_eq!(server.get(&path).await.expect(200)["status"], "expired");
+    until("the end", async || {
+        (server.get(&path).await.expect(200)["status"] == "expired").then_some(())
+    })
+    .await;
 }

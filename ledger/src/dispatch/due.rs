@@ -75,7 +75,7 @@ const SETTLE: [Kind; 8] = [
 enum Due {
     /// A session that missed its heartbeat.
     Session(SessionNo),
-    /// A reduction, or the end of a license that a free plan follows.
+    /// A reduction, the end of a license that a free plan follows, or a change of that free plan.
     Sale(LicenseId),
     SessionOfEndedLicense(SessionNo),
     /// An activation whose machine was silent for too long.

@@ -1,8 +1,10 @@
 //! The tables of sales.
 
 use std::collections::BTreeSet;
+use std::iter::successors;
+use std::ops::Bound::{Excluded, Unbounded};
 
-use crate::id::{CustomerId, LicenseId, ProductId};
+use crate::id::{CustomerId, LicenseId, PlanId, ProductId};
 use crate::meter::Period;
 use crate::row::rows::Rows;
 use crate::sale::{Free, LastChange, Statements, StatementsOfLicense};
@@ -10,6 +12,9 @@ use crate::schedule::Schedule;
 use crate::time::At;
 
 type Owner = (CustomerId, ProductId);
+
+/// The paid plan of a license that has fallen back, and that plan's `falls_back_to` as the license has followed it.
+pub(crate) type Followed = (PlanId, Option<PlanId>);
 
 /// The statements of licenses, and the changes that can be undone.
 #[derive(Debug, Default)]
@@ -20,6 +25,8 @@ pub(crate) struct Sales {
     pub(crate) reductions: Schedule,
     /// The licenses that have fallen back to a free plan, each with its end.
     pub(crate) free: BTreeSet<(Owner, At, LicenseId)>,
+    /// The same licenses, by the setting that they have followed.
+    followers: BTreeSet<(Followed, LicenseId)>,
     /// Grows when a license falls back. It differs between nodes, so no rule reads it.
     pub(crate) falls: u64,
 }
@@ -33,16 +40,35 @@ impl Sales {
         self.remove(license);
         self.reductions.set(license, statements.next.as_ref().map(|it| it.at));
         self.free.extend(free_entry(license, &statements));
+        self.followers.extend(follower(license, &statements));
         self.falls += u64::from(statements.free.is_some());
         self.statements.put(StatementsOfLicense { license, statements });
     }
 
     pub(crate) fn remove(&mut self, license: LicenseId) {
         self.reductions.set(license, None);
-        let row = self.statements.remove(license);
-        if let Some(entry) = row.and_then(|row| free_entry(license, &row.statements)) {
-            self.free.remove(&entry);
+        if let Some(StatementsOfLicense { statements, .. }) = self.statements.remove(license)
+            && let Some((free, follower)) = free_entry(license, &statements).zip(follower(license, &statements))
+        {
+            self.free.remove(&free);
+            self.followers.remove(&follower);
         }
+    }
+
+    pub(crate) fn followed_by(&self, license: LicenseId) -> Option<Followed> {
+        // Every seat call asks, and most ledgers have no free plan.
+        if self.followers.is_empty() {
+            return None;
+        }
+        follower(license, self.stored(license)?).map(|(followed, _)| followed)
+    }
+
+    /// Each setting that licenses have followed, with the first of these licenses.
+    pub(crate) fn followed(&self) -> impl Iterator<Item = &(Followed, LicenseId)> {
+        successors(self.followers.first(), |(followed, _)| {
+            let last = (*followed, LicenseId::from_bytes([u8::MAX; 16]));
+            self.followers.range((Excluded(last), Unbounded)).next()
+        })
     }
 
     /// The licenses of a customer and product that have fallen back, the latest end first. Between commands, there is
@@ -62,11 +88,14 @@ impl Sales {
     }
 
     pub(crate) fn build_index(&mut self) {
-        (self.reductions, self.free) = (self.reductions_of_rows(), self.free_of_rows().collect());
+        self.reductions = self.reductions_of_rows();
+        (self.free, self.followers) = (self.of_rows(free_entry), self.of_rows(follower));
     }
 
     pub(crate) fn index_follows_rows(&self) -> bool {
-        self.reductions == self.reductions_of_rows() && self.free == self.free_of_rows().collect()
+        self.reductions == self.reductions_of_rows()
+            && self.free == self.of_rows(free_entry)
+            && self.followers == self.of_rows(follower)
     }
 
     fn reductions_of_rows(&self) -> Schedule {
@@ -74,9 +103,9 @@ impl Sales {
         Schedule::of(rows.filter_map(|row| Some((row.license, row.statements.next.as_ref()?.at))))
     }
 
-    fn free_of_rows(&self) -> impl Iterator<Item = (Owner, At, LicenseId)> {
+    fn of_rows<T: Ord>(&self, entry: fn(LicenseId, &Statements) -> Option<T>) -> BTreeSet<T> {
         let rows = self.statements.iter();
-        rows.filter_map(|row| free_entry(row.license, &row.statements))
+        rows.filter_map(|row| entry(row.license, &row.statements)).collect()
     }
 
     /// Call this when licenses change without a new version. An undo would return their outdated values.
@@ -119,4 +148,9 @@ impl Sales {
 
 fn free_entry(license: LicenseId, statements: &Statements) -> Option<(Owner, At, LicenseId)> {
     Some((statements.free.as_ref()?.owner, statements.works_until(), license))
+}
+
+fn follower(license: LicenseId, statements: &Statements) -> Option<(Followed, LicenseId)> {
+    let setting = statements.free.as_ref()?.setting;
+    Some(((statements.paid_terms().plan, setting), license))
 }

@@ -114,6 +114,7 @@ pub(crate) fn rows() -> [Row; 2] {
         is_contested: true,
         free: Some(Box::new(Free {
             plan: PLAN,
+            setting: Some(PLAN),
             owner: (CUSTOMER, PRODUCT),
             updates_until: Some(LATER),
             entitlements: entitlements(),

@@ -3,10 +3,11 @@
 use ledger::activation::{ActivationTerms, Permit};
 use ledger::actor::Actor;
 use ledger::catalogue::{
-    CreateLicense, Dates, Entitlement, FALLS_BACK_WITHIN, PlanSetting, PutPlan, UpdateLicense, UpdatePlan,
+    CreateCustomer, CreateLicense, Dates, Entitlement, FALLS_BACK_WITHIN, PlanSetting, PutPlan, UpdateLicense,
+    UpdatePlan,
 };
 use ledger::command::{Command, Entry};
-use ledger::id::{PlanId, SecretHash};
+use ledger::id::{CustomerId, PlanId, SecretHash};
 use ledger::outcome::{Outcome, Rejection};
 use ledger::sale::{Cause, PaidFor, Reduction, Sale, Seller, StateLicense, Statement};
 use ledger::seat::{Acquire, Detail};
@@ -186,10 +187,60 @@ fn licenses_follow_a_setting_that_is_removed_and_made_again() {
     life.go_to(date(3, 1));
     life.0.is_checked = true;
     life.0.apply(set(PRO, vec![PlanSetting::FallsBackTo(None)]));
+    life.0.catch_up();
     assert_eq!(life.has(), (PRO, Some(2), Some(date(2, 25))));
     life.0.apply(falls_back(PRO, FREE));
     life.go_to(date(3, 2));
     assert_eq!(life.has().0, FREE);
+}
+
+#[test]
+fn ticks_take_a_removed_free_plan_from_many_licenses_in_portions_and_pass_one_that_cannot_return() {
+    let mut life = Life::subscribed();
+    // A token has room for these once, but not twice.
+    let entitlements = |count| {
+        let names = (0..count).map(|number| (format!("feature-{number:016}").into(), Entitlement::Granted));
+        names.collect()
+    };
+    for number in 100..200 {
+        let customer = CustomerId::from_bytes([number; 16]);
+        life.0.apply(Command::CreateCustomer(CreateCustomer {
+            id: customer,
+            name: "Acme".into(),
+            email: None,
+            reference: None,
+        }));
+        life.0.apply(Command::CreateLicense(CreateLicense {
+            id: license_id(number),
+            plan: PRO,
+            customer,
+            key: SecretHash::from_bytes([number; 32]),
+            key_hint: "HINT".into(),
+            seats: None,
+            starts_at: None,
+            expires_at: Some(date(2, 1)),
+            entitlements: entitlements(if number == 100 { 80 } else { 0 }),
+        }));
+    }
+    life.go_to(date(2, 2));
+    let mut larger = life.0.ledger.plan(PRO).unwrap().terms.clone();
+    larger.entitlements = entitlements(80);
+    life.0.apply(Command::UpdatePlan(UpdatePlan {
+        id: PRO,
+        if_version: None,
+        name: None,
+        terms: Some(larger),
+    }));
+
+    life.0.is_checked = true;
+    let removal = set(PRO, vec![PlanSetting::FallsBackTo(None)]);
+    let left = [removal, Command::Tick, Command::Tick, Command::Tick].map(|command| {
+        life.0.apply_as(Actor::System, command);
+        let ledger = &life.0.ledger;
+        let fallen = ledger.licenses(None).filter_map(|it| ledger.fallen_back(it.id));
+        (fallen.count(), ledger.is_behind())
+    });
+    assert_eq!(left, [(100, true), (61, true), (21, true), (1, false)]);
 }
 
 #[test]

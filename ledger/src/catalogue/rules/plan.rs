@@ -86,12 +86,8 @@ impl Ledger {
                 self.change_plan(update)?
             }
         };
-        let has_other_free = settings.falls_back_to != self.plan_settings(id).falls_back_to;
         if !put.settings.is_empty() {
             self.put_plan_settings(id, settings);
-        }
-        if has_other_free {
-            self.follow_free_plan(id);
         }
         Ok(outcome)
     }

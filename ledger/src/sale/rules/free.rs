@@ -83,6 +83,7 @@ impl Ledger {
         let fits = self.is_same_kind(license.plan, plan.id) && !(has_own_units && settings.units.is_some());
         (fits && self.ends_last(id, owner, statements) && !is_stopped && !is_elsewhere).then(|| Free {
             plan: plan.id,
+            setting: Some(plan.id),
             owner,
             updates_until: (settings.updates_days).map(|days| self.meta.at.after(Span::from_days(days.into()))),
             entitlements: Entitlements::default(),

@@ -1,10 +1,12 @@
 //! Changes that follow from the time: a reduction's date has come, or a license that a free plan follows has ended.
+//! Licenses follow a changed free plan in the same way, because a plan can have too many for one command.
 
 use crate::actor::Actor;
 use crate::catalogue::{License, LicenseSetting, Plan};
-use crate::id::{CustomerId, LicenseId, PlanId};
+use crate::id::{CustomerId, LicenseId};
 use crate::ledger::Ledger;
-use crate::sale::{Reduction, StateLicense, Statement};
+use crate::sale::state::Followed;
+use crate::sale::{Free, Reduction, StateLicense, Statement};
 use crate::time::At;
 
 impl Ledger {
@@ -29,12 +31,19 @@ impl Ledger {
 
     pub(crate) fn due_sale(&self) -> Option<LicenseId> {
         let at = self.meta.at;
-        self.sales.reductions.due(at).or_else(|| self.catalogue.ends.due(at))
+        let by_time = self.sales.reductions.due(at).or_else(|| self.catalogue.ends.due(at));
+        by_time.or_else(|| Some(self.sales.followed().find(|(it, _)| self.is_outdated(*it))?.1))
     }
 
     pub(crate) fn is_sale_due(&self, license: LicenseId) -> bool {
         let at = self.meta.at;
-        self.sales.reductions.is_due(license, at) || self.catalogue.ends.is_due(license, at)
+        self.sales.reductions.is_due(license, at)
+            || self.catalogue.ends.is_due(license, at)
+            || self.sales.followed_by(license).is_some_and(|it| self.is_outdated(it))
+    }
+
+    fn is_outdated(&self, (paid, setting): Followed) -> bool {
+        self.plan_settings(paid).falls_back_to != setting
     }
 
     /// Makes the changes of a license that are due, if it has any.
@@ -55,26 +64,15 @@ impl Ledger {
             let end = LicenseSetting::ExpiredAt(self.catalogue.license_end(license));
             self.change_license_settings(license, &[end]);
         }
+        if let Some((paid, _)) = self.sales.followed_by(license).filter(|it| self.is_outdated(*it)) {
+            let setting = self.plan_settings(paid).falls_back_to;
+            self.sales.change_free(license, |free| Some(Free { setting, ..free }));
+        }
     }
 
     /// Call this after the clock was set back. Licenses that had ended only by the wrong clock get their plan again.
     pub(crate) fn return_paid_plans(&mut self) {
-        self.compute_fallen_again(|ledger, end, _| end > ledger.meta.at);
-    }
-
-    /// Call this after a plan has got another free plan, or none.
-    pub(crate) fn follow_free_plan(&mut self, plan: PlanId) {
-        self.compute_fallen_again(|ledger, _, license| {
-            (ledger.sales.stored(license)).is_some_and(|it| it.paid_terms().plan == plan)
-        });
-    }
-
-    fn compute_fallen_again(&mut self, is_affected: impl Fn(&Self, At, LicenseId) -> bool) {
-        let affected = self
-            .sales
-            .free
-            .iter()
-            .filter(|(_, end, it)| is_affected(self, *end, *it));
+        let affected = self.sales.free.iter().filter(|(_, end, _)| *end > self.meta.at);
         for license in affected.map(|(.., it)| *it).collect::<Vec<_>>() {
             self.compute_again(license);
         }
@@ -98,7 +96,7 @@ impl Ledger {
         }
     }
 
-    /// A license that takes no statement, because it is revoked for example, stays as it is.
+    /// A license that takes no statement, because its token would be too large for example, stays as it is.
     fn compute_again(&mut self, license: LicenseId) {
         _ = self.state_license(Actor::System, &StateLicense::new(license, None, Vec::new()));
     }

@@ -68,6 +68,9 @@ pub struct Reduction {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Free {
     pub plan: PlanId,
+    /// The paid plan's `falls_back_to` that the license has followed. It differs from `plan` only if the license could
+    /// not change, because its token would be too large for example.
+    pub setting: Option<PlanId>,
     /// No other license of this customer and product falls back.
     pub owner: (CustomerId, ProductId),
     pub updates_until: Option<At>,

@@ -1,15 +1,11 @@
 //! Errors and warnings for settings of a request that conflict with the rest of the plan.
 
-use std::collections::BTreeSet;
-
 use ledger::Ledger;
 use ledger::catalogue::{HolderPolicy, OfflineMode, Plan};
 use ledger::outcome::Rejection;
 use serde_json::{Map, Value};
 use usher_api::FieldError;
 use usher_api::counting::LicenseKind;
-use usher_api::free_plan::{as_sold, free_plan_of};
-use usher_api::http::plural::count;
 use usher_api::http::problem::ApiError;
 
 use super::archive::is_archived;
@@ -133,32 +129,21 @@ impl Given {
                 })
             })
             .chain(of_meters.into_iter().flatten())
-            .chain(self.0.get("falls_back_to").and_then(|_| ended_licenses(ledger, plan)))
+            .chain((!is_new && self.0.contains_key("falls_back_to")).then(|| ended_licenses(ledger, plan)))
             .collect()
     }
 }
 
-/// Warns that the free plan also follows licenses that have already ended. Each customer gets it for one license.
-/// Without a free plan, those that had one have expired.
-fn ended_licenses(ledger: &Ledger, plan: &Plan) -> Option<FieldError> {
-    let Some(free) = ledger.plan_settings(plan.id).falls_back_to else {
-        return (plan.version > 1).then(|| FieldError {
-            field: "falls_back_to".to_owned(),
-            problem:
-                "is not set, so ended licenses expire, also those that had the free plan; set it again to undo that"
-                    .to_owned(),
-        });
+/// Warns that the setting also reaches licenses that have already ended. The preview counts them.
+fn ended_licenses(ledger: &Ledger, plan: &Plan) -> FieldError {
+    let free = ledger.plan_settings(plan.id).falls_back_to;
+    let problem = match free.and_then(|free| ledger.plan(free)) {
+        Some(free) => format!("also gives the plan {} to licenses that have already ended", free.name),
+        None => "is not set, so ended licenses expire, also those that had the free plan; set it again to undo that"
+            .to_owned(),
     };
-    let free = ledger.plan(free)?;
-    let ended = ledger.licenses(None).filter(|license| {
-        as_sold(ledger, license).plan == plan.id
-            && ledger.statements(license).works_until() <= ledger.at()
-            && free_plan_of(ledger, license).is_some_and(|it| it.id == free.id)
-    });
-    let customers: BTreeSet<_> = ended.map(|license| license.customer).collect();
-    let licenses = count(u32::try_from(customers.len()).unwrap_or(u32::MAX), "ended license");
-    (!customers.is_empty()).then(|| FieldError {
+    FieldError {
         field: "falls_back_to".to_owned(),
-        problem: format!("gives the plan {} to {licenses} now", free.name),
-    })
+        problem,
+    }
 }
