@@ -1,7 +1,7 @@
 """Compares several builds in short alternating rounds: their acquires and restarts while their ledgers grow.
 
     .venv/bin/python bench/alternating.py USHER BUILD [BUILD ...] [--sessions N] [--load USHER]
-        [--calls ROUNDS | --ends ROUNDS]
+        [--calls ROUNDS | --ends ROUNDS | --waits ROUNDS]
 
 The speed of a shared machine changes within minutes, so `many.py` cannot show a difference of a few percent. Here, all
 clusters run at the same time, and each gets its load in turn. A million sessions need up to 4 GiB for each build.
@@ -85,6 +85,16 @@ def batched_seconds(usher: Path, nodes: Cluster) -> float:
     return 1 / float(command(usher, *words.split(), variables=nodes.variables)["heartbeats_rate"])
 
 
+def waits(usher: Path, nodes: Cluster) -> Times:
+    """What clients wait for: the p99 of acquires at a fixed rate, and the longest silence of two failovers."""
+    words = f"bench --license-key {nodes.facts['bulk_license_key']} --rate {RATE} --mix acquire --warmup 200ms --duration 2s"
+    calls = command(usher, *words.split(), variables=nodes.variables)["runs"][0]["calls"]
+    demo = nodes.folder.with_name("demo.json")
+    demo.write_text(json.dumps(nodes.facts))
+    silent = nodes.command("bench", "failover", "--demo", demo, "--kills", 2)["silent_ms"]
+    return {"acquire_p99": samples(calls.get("acquire"), "acquire")["p99_ms"] / 1000, "failover": silent["max"] / 1000}
+
+
 def expire(usher: Path, nodes: Cluster, number: int) -> Times:
     """Measures a mass expiry: the time from 1 % to 99 % of the sessions expired, and the p99 latency of other calls.
 
@@ -126,17 +136,21 @@ def main() -> None:
     instead = parser.add_mutually_exclusive_group()
     instead.add_argument("--ends", type=int, metavar="ROUNDS", help="compare sessions that expire together instead")
     instead.add_argument("--calls", type=int, metavar="ROUNDS", help="compare seat calls and batches instead")
+    instead.add_argument("--waits", type=int, metavar="ROUNDS", help="compare the acquire p99 and failovers instead")
     arguments = parser.parse_args()
     if arguments.sessions < 2 * STEP:
         parser.error(f"--sessions must be at least {2 * STEP}")
-    if any(it is not None and it < 2 for it in (arguments.calls, arguments.ends)):
-        parser.error("--calls and --ends must be at least 2")
+    if any(it is not None and it < 2 for it in (arguments.calls, arguments.ends, arguments.waits)):
+        parser.error("--calls, --ends and --waits must be at least 2")
     usher, rounds = (arguments.load or arguments.builds[0]).resolve(), arguments.sessions // STEP
     with contextlib.ExitStack() as stack:
-        if arguments.calls or arguments.ends:
+        if arguments.calls or arguments.ends or arguments.waits:
             clusters = {it: stack.enter_context(cluster_on_disk(it)) for it in arguments.builds}
             if arguments.ends:
                 compare(clusters, arguments.ends, lambda nodes, number: expire(usher, nodes, number))
+                return
+            if arguments.waits:
+                compare(clusters, arguments.waits, lambda nodes, _: waits(usher, nodes))
                 return
             compare(clusters, arguments.calls, lambda nodes, _: {"spread_call": call_seconds(usher, nodes, "--spread")})
             compare(clusters, arguments.calls, lambda nodes, _: {"call": call_seconds(usher, nodes)})
