@@ -38,7 +38,7 @@ const STEPS: [(Applies, &str); 9] = [
     ),
     (
         |it| has(it, "sites"),
-        "Sites: import their newer usage reports again. A site whose grant is newer than the backup may need `usher grant issue --allow`.",
+        "Sites: import their newer usage reports again, and repeat their top-ups before the next grant. A site whose grant is newer than the backup may need `usher grant issue --allow`.",
     ),
     (
         |it| it.site().is_some(),
