@@ -1,4 +1,4 @@
-# Prometheus alert rules for usher; docs/operate/monitoring.md describes them. Scrape each cluster as one job.
+# Prometheus alert rules for usher; docs/operate/monitoring.md says what to do. Scrape each cluster as one job.
 groups:
   - name: usher
     rules:
