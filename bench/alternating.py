@@ -5,6 +5,7 @@
 
 The speed of a shared machine changes within minutes, so `many.py` cannot show a difference of a few percent. Here, all
 clusters run at the same time, and each gets its load in turn. A million sessions need up to 4 GiB for each build.
+The load uses kept connections without TLS; `make bench-running` shows what real applications cost.
 """
 
 from __future__ import annotations

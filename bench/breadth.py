@@ -174,17 +174,26 @@ def fallback(node: Node, admin: Client, size: int) -> Cases:
     file = table(node, range(size))
     file.write_text(file.read_text().replace(",209", ",201"))
     node.command("import", file)
-    expired = api(admin, "GET", "/licenses?sort=ends&status=expired&limit=1")
+    # With a second plan that falls back, a removal cannot simply drop the index of ends.
+    admin.must(
+        "POST", "/plans", {"product": "coditect", "code": "old", "name": "Old", "seats": 1, "falls_back_to": "free"}
+    )
     free, basic, none = (api(admin, "PATCH", "/plans/pro", {"falls_back_to": it}) for it in ("free", "basic", None))
-    settle = partial(until, lambda: not expired()["items"], "all fall back", within=120, every=0.5)
     once = partial(Case, node=node, repeats=1)
-    yield once("free plan: set", "API", action=free)
-    yield once("free plan: until all have it", "API", action=settle, is_bulk=True)
+
+    def change(verb: str, interface: str, action: Action, left: str) -> Cases:
+        """The call, and then the ticks until no license has the plan `left`."""
+        rest = api(admin, "GET", f"/licenses?sort=ends&plan={left}&limit=1")
+        yield once(f"free plan: {verb}", interface, action=action)
+        follow = partial(until, lambda: not rest()["items"], "all licenses follow", within=120, every=0.1)
+        yield once(f"free plan: {verb}, until all follow", interface, action=follow, is_bulk=True)
+
+    yield from change("set", "API", free, "pro")
     preview = api(admin, "POST", "/plans/pro/preview", {"falls_back_to": None})
     yield once("free plan: preview removal", "API", action=preview, is_bulk=True)
-    yield once("free plan: change", "API", action=basic)
-    yield once("free plan: change", "CLI", action=cli(node, "plan update coditect:pro --falls-back-to coditect:free"))
-    yield once("free plan: remove", "API", action=none)
+    yield from change("change", "API", basic, "free")
+    yield from change("change", "CLI", cli(node, "plan update coditect:pro --falls-back-to coditect:free"), "basic")
+    yield from change("remove", "API", none, "free")
 
 
 def seats(node: Node, admin: Client, size: int) -> Cases:

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -21,11 +21,10 @@ from usher_kit import Cluster, Json, expect
 from usher_kit.figures import origin_of, record, samples
 
 APPLICATIONS = [int(count) for count in (os.environ.get("COUNT") or "0 50000 500000").split()]
-# A multiple of the time between two checkpoints.
 DURATION = os.environ.get("DURATION") or "60s"
-# The measurement begins when the acquired sessions are on disk, and ends before the load.
-WRITTEN_SECONDS = 3
-LOAD_DURATION = f"{seconds(DURATION) + WRITTEN_SECONDS + 1:.0f}s"
+# The measurement begins this long after the load, and ends before it.
+WARMUP_SECONDS = 3
+LOAD_DURATION = f"{seconds(DURATION) + WARMUP_SECONDS + 2:.0f}s"
 CLIENTS = 256
 # An application runs for this long, so that there are also acquires and releases.
 LIFE_SECONDS = 8 * 3_600
@@ -42,6 +41,8 @@ class Loaded:
     pids: list[int]
     heartbeats: Command
     starts: Command | None = None
+    # Puts all changes on disk, so that a measurement has exactly its own.
+    checkpoint: Callable[[], object] = lambda: None
 
 
 @contextlib.contextmanager
@@ -57,6 +58,8 @@ def usher(needs: Needs, data: Path, count: int, build: Path, *options: str) -> I
             [node.pid for node in cluster.nodes],
             [needs.usher, "bench", "live", *calls, *live],
             [needs.usher, "bench", *calls, *starts],
+            # A read of the history writes a checkpoint first.
+            lambda: [node.client(cluster.token).must("GET", "/audit?limit=1") for node in cluster.nodes],
         )
 
 
@@ -107,9 +110,11 @@ def measure(system: Loaded, count: int, data: Path) -> Json:
         if beating is not None:
             expect(any("are live" in line for line in beating.stderr or ()), "the sessions are acquired")
         starting = stack.enter_context(begun(system.starts)) if count and system.starts else None
-        time.sleep(WRITTEN_SECONDS if count else 0)
+        time.sleep(WARMUP_SECONDS if count else 0)
+        system.checkpoint()
         before, written, begin = [cpu_seconds([pid]) for pid in system.pids], bytes_written(data), time.monotonic()
         time.sleep(seconds(DURATION))
+        system.checkpoint()
         took = time.monotonic() - begin
         cores = [(cpu_seconds([pid]) - used) / took for pid, used in zip(system.pids, before)]
         result: Json = {
