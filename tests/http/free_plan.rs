@@ -117,7 +117,7 @@ async fn an_ended_license_gets_the_free_plan_with_the_setting_and_no_import_chan
     let plan = fall_back_to(&server, json!("coditect:free")).await;
     assert_eq!(
         plan["warnings"][0]["problem"],
-        "also gives the plan Free to licenses that have already ended"
+        "also gives the plan Free to any licenses that have already ended, with a mail if that was in the last three days"
     );
     fallen(&server, &path).await;
 

@@ -3,8 +3,8 @@
 use ledger::activation::{ActivationTerms, Permit};
 use ledger::actor::Actor;
 use ledger::catalogue::{
-    CreateCustomer, CreateLicense, Dates, Entitlement, FALLS_BACK_WITHIN, PlanSetting, PutPlan, UpdateLicense,
-    UpdatePlan,
+    CreateCustomer, CreateLicense, CreatePlan, Dates, Entitlement, FALLS_BACK_WITHIN, PlanSetting, PutPlan,
+    UpdateLicense, UpdatePlan,
 };
 use ledger::command::{Command, Entry};
 use ledger::id::{CustomerId, PlanId, SecretHash};
@@ -35,6 +35,21 @@ fn set(id: PlanId, settings: Vec<PlanSetting>) -> Command {
 
 fn falls_back(from: PlanId, to: PlanId) -> Command {
     set(from, vec![PlanSetting::FallsBackTo(Some(to))])
+}
+
+/// A further license of the usual customer, which ends on 1 February.
+fn ending(number: u8, plan: PlanId) -> CreateLicense {
+    CreateLicense {
+        id: license_id(number),
+        plan,
+        customer: customer_id(),
+        key: SecretHash::from_bytes([number; 32]),
+        key_hint: "HINT".into(),
+        seats: None,
+        starts_at: None,
+        expires_at: Some(date(2, 1)),
+        entitlements: [].into(),
+    }
 }
 
 impl Life {
@@ -159,17 +174,7 @@ fn a_suspended_license_falls_back_only_when_its_suspension_ends() {
 fn the_license_of_a_customer_that_ended_last_has_the_free_plan() {
     let mut life = Life::subscribed();
     let other = license_id(6);
-    life.0.apply(Command::CreateLicense(CreateLicense {
-        id: other,
-        plan: PRO,
-        customer: customer_id(),
-        key: SecretHash::from_bytes([6; 32]),
-        key_hint: "HINT".into(),
-        seats: None,
-        starts_at: None,
-        expires_at: Some(date(2, 1)),
-        entitlements: [].into(),
-    }));
+    life.0.apply(Command::CreateLicense(ending(6, PRO)));
     let plans = |life: &Life| (life.0.ledger.license(other).unwrap().plan, life.has().0);
     life.go_to(date(2, 2));
     assert_eq!(plans(&life), (FREE, PRO));
@@ -195,6 +200,26 @@ fn licenses_follow_a_setting_that_is_removed_and_made_again() {
 }
 
 #[test]
+fn a_free_plan_that_one_license_is_about_to_lose_goes_to_an_earlier_one() {
+    let (mut life, trial, earlier) = (Life::subscribed(), plan_id(2), license_id(6));
+    life.0.apply(Command::CreatePlan(CreatePlan {
+        id: trial,
+        product: life.0.ledger.plan(PRO).unwrap().product,
+        code: "trial".into(),
+        name: "Trial".into(),
+        terms: terms(1),
+    }));
+    life.0.apply(Command::CreateLicense(ending(6, trial)));
+    life.go_to(date(3, 1));
+    life.0.is_checked = true;
+    life.0.apply(set(PRO, vec![PlanSetting::FallsBackTo(None)]));
+    life.0.apply(falls_back(trial, FREE));
+    life.0.catch_up();
+    let plans = [ID, earlier].map(|it| life.0.ledger.license(it).unwrap().plan);
+    assert_eq!(plans, [PRO, FREE]);
+}
+
+#[test]
 fn ticks_take_a_removed_free_plan_from_many_licenses_in_portions_and_pass_one_that_cannot_return() {
     let mut life = Life::subscribed();
     // A token has room for these once, but not twice.
@@ -211,15 +236,9 @@ fn ticks_take_a_removed_free_plan_from_many_licenses_in_portions_and_pass_one_th
             reference: None,
         }));
         life.0.apply(Command::CreateLicense(CreateLicense {
-            id: license_id(number),
-            plan: PRO,
             customer,
-            key: SecretHash::from_bytes([number; 32]),
-            key_hint: "HINT".into(),
-            seats: None,
-            starts_at: None,
-            expires_at: Some(date(2, 1)),
             entitlements: entitlements(if number == 100 { 80 } else { 0 }),
+            ..ending(number, PRO)
         }));
     }
     life.go_to(date(2, 2));

@@ -51,6 +51,13 @@ impl Ledger {
         if !self.is_sale_due(license) {
             return;
         }
+        // Another license of the customer may be about to lose the free plan that this one would get.
+        let terms = self.catalogue.known_terms(license);
+        if let Some(other) = self.free_license_of(terms.license.customer, terms.product.id)
+            && other != license
+        {
+            self.settle_sale(other);
+        }
         // A period that has ended at the same time closes with the terms that it had.
         self.update_periods(license);
         self.compute_again(license);

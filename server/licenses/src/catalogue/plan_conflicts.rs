@@ -138,7 +138,10 @@ impl Given {
 fn ended_licenses(ledger: &Ledger, plan: &Plan) -> FieldError {
     let free = ledger.plan_settings(plan.id).falls_back_to;
     let problem = match free.and_then(|free| ledger.plan(free)) {
-        Some(free) => format!("also gives the plan {} to licenses that have already ended", free.name),
+        Some(free) => format!(
+            "also gives the plan {} to any licenses that have already ended, with a mail if that was in the last three days",
+            free.name
+        ),
         None => "is not set, so ended licenses expire, also those that had the free plan; set it again to undo that"
             .to_owned(),
     };
