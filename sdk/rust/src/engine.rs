@@ -202,11 +202,6 @@ impl Engine {
         let is_shared = self.start.is_for_all_accounts && !answer.permit.claims.is_trial;
         if let Some(files) = self.start.files.as_ref().filter(|_| is_shared) {
             files.share(&answer, &self.start.license)?;
-            if !answer.permit.claims.is_for_all_accounts {
-                warning!(
-                    "Any account can deactivate this computer. Activate it again after the server's upgrade to 0.4"
-                );
-            }
         }
         Ok(Next::Permit(
             Keeper::new(held, file, &self.start)

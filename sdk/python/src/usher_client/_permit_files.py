@@ -135,8 +135,6 @@ class PermitFiles:
         """Store a permit for all accounts. Raise `ConfigurationError` if that fails."""
         if self._system is None:
             return
-        if not permit.claims.all:
-            log.warning("Any account can deactivate this computer. Activate it again after the server's upgrade to 0.4")
         name = next((held.name for held in self._shared(permit)), _usual_name(permit))
         body = _encoded(
             _body_of(HeldPermit(name, permit, high_water_mark, "", prefix(key))), StateName(_VALID, "", "", "")
