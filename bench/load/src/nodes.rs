@@ -188,7 +188,7 @@ fn trusting(path: &Path) -> Result<Arc<ClientConfig>, NodesError> {
     for certificate in CertificateDer::pem_slice_iter(text.as_bytes()) {
         roots.add(certificate.map_err(|_| bad())?).map_err(|_| bad())?;
     }
-    // The key exchange that the SDKs use by default.
+    // The Rust SDK's default key exchange. In Python, it depends on the version of OpenSSL.
     let provider = CryptoProvider {
         kx_groups: vec![aws_lc_rs::kx_group::X25519, aws_lc_rs::kx_group::SECP256R1],
         ..aws_lc_rs::default_provider()
