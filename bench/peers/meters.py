@@ -85,7 +85,7 @@ def rate(command: list[str | Path], pattern: str) -> float:
 
 def sell(admin: Client, count: int) -> list[str]:
     """The keys of new licenses with a meter."""
-    terms = {"seats": 1_000, "ttl_seconds": 86_400, "meters": {"pages": {"allowance": ALLOWANCE}}}
+    terms = {"seats": HOLDS + 1, "ttl_seconds": 86_400, "meters": {"pages": {"allowance": ALLOWANCE}}}
     plan = admin.must("POST", "/plans", {"product": "coditect", "code": "metered", "name": "Metered", **terms})
     new = {"plan": plan["id"], "customer": admin.must("POST", "/customers", {"name": "Metered"})["id"]}
     return [admin.must("POST", "/licenses", new)["license_key"] for _ in range(count)]
