@@ -15,7 +15,7 @@ use usher_api::http::problem::ApiError;
 use usher_api::http::time::Timestamp;
 use utoipa::ToSchema;
 
-use super::nodes::{ClusterView, view};
+use super::status::{ClusterView, view};
 
 /// How far a confirmed time may differ from the system clocks. A date alone is precise enough, in any time zone.
 pub const CONFIRMED_WITHIN: Span = Span::from_secs(2 * 86_400);

@@ -11,7 +11,7 @@ mod image;
 pub(crate) mod join_tokens;
 pub(crate) mod limits;
 mod logo;
-pub(crate) mod nodes;
+mod nodes;
 pub(crate) mod notices;
 mod overdue_loans;
 pub(crate) mod problems;
@@ -21,6 +21,7 @@ mod quota_warnings;
 pub(crate) mod root_keys;
 pub(crate) mod service_levels;
 pub(crate) mod signers;
+mod status;
 pub(crate) mod upgrade;
 
 use usher_api::Api;
@@ -33,7 +34,7 @@ use usher_api::routes::{Routes, routes};
 #[rustfmt::skip]
 pub(crate) fn routes() -> Routes<Api> {
     Routes::default()
-        .protected(routes!(nodes::get_cluster), staff(Auditor).without_quorum())
+        .protected(routes!(status::get_cluster), staff(Auditor).without_quorum())
         .protected(routes!(nodes::transfer_lead), staff(Owner))
         .protected(routes!(nodes::get_node), staff(Auditor).without_quorum())
         .protected(routes!(nodes::remove_node), staff(Owner))

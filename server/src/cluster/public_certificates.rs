@@ -13,7 +13,7 @@ use usher_api::http::time::Timestamp;
 use usher_node::acme::{Cause, PublicCertificates, Standing};
 use utoipa::ToSchema;
 
-use super::nodes::{ClusterView, view};
+use super::status::{ClusterView, view};
 
 /// The certificate of a name in `acme.names`.
 #[derive(Debug, Serialize, ToSchema)]
