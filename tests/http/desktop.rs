@@ -41,6 +41,24 @@ async fn key_of_another_product_is_refused_and_takes_no_seat() {
 }
 
 #[tokio::test]
+async fn refusal_offers_no_computer_while_replacing_one_would_free_no_seat() {
+    let server = TestServer::start().await;
+    let sold = server.sell(json!({"seats": 2, "seat": "activation"})).await;
+    for number in [1, 2] {
+        Machine::number(number)
+            .acquire(&server, &sold.key, &[])
+            .await
+            .expect(200);
+    }
+    let path = format!("/licenses/{}", sold.license);
+    server.patch(&path, json!({"seats": 1})).await.expect(200);
+    let refused = Machine::number(9).acquire(&server, &sold.key, &[]).await;
+    let problem = refused.problem(409, "SEAT_LIMIT_REACHED");
+    assert!(text(&problem["detail"]).contains("Deactivate 2"), "{problem}");
+    assert!(problem["machines"].is_null(), "{problem}");
+}
+
+#[tokio::test]
 async fn computer_with_added_hardware_finds_its_activation_through_hardware_candidates() {
     let (server, sold) = one_computer().await;
     let first = PC.acquire(&server, &sold.key, &[]).await.expect(200);

@@ -335,7 +335,7 @@ impl<'a> Attempt<'a> {
         })
     }
 
-    /// Adds the license's machines to the refusal of a permit, and flags the requesting machine.
+    /// Flags the requesting machine in the refusal of a permit.
     fn with_machines(&self, refusal: ApiError) -> ApiError {
         match &self.machine {
             Some((_, known)) => for_machine(self.api, refusal, self.license.id, known),

@@ -6,7 +6,6 @@ use ledger::activation::Activation;
 use ledger::id::LicenseId;
 use ledger::outcome::Rejection;
 use usher_api::Api;
-use usher_api::http::code::Code;
 use usher_api::http::license_refusal::worded;
 use usher_api::http::machine::Machine;
 use usher_api::http::problem::ApiError;
@@ -44,16 +43,18 @@ pub(crate) fn refused(api: &Api, rejection: Rejection, license: impl Fn(&Ledger)
     let of_license = api.cluster().ledger(|ledger| {
         let license = license(ledger)?;
         let error = worded(ledger, license, &rejection, || portal_url(ledger, license));
-        let is_full = matches!(rejection, Rejection::SeatLimitReached { limit: 1.., .. });
+        // With more activations than seats, replacing one would free no seat.
+        let is_full =
+            matches!(rejection, Rejection::SeatLimitReached { limit, in_use, .. } if limit > 0 && in_use <= limit);
         let listed = is_full.then(|| machines(ledger, license, &Known::default())).flatten();
         Some(error.machines(listed.unwrap_or_default()))
     });
     of_license.unwrap_or_else(|| rejection.into())
 }
 
-/// Adds the license's machines to a refused activation's error, and flags the one that is probably the caller.
+/// In the machines that an error lists, flags the one that is probably the caller.
 pub(crate) fn for_machine(api: &Api, error: ApiError, license: LicenseId, asking: &Known) -> ApiError {
-    if error.code() != Code::SeatLimitReached {
+    if !error.has_machines() {
         return error;
     }
     let listed = api.cluster().ledger(|ledger| machines(ledger, license, asking));

@@ -309,6 +309,11 @@ impl ApiError {
         self.0.code
     }
 
+    /// Whether the error lists machines that can be replaced.
+    pub fn has_machines(&self) -> bool {
+        !self.0.machines.is_empty()
+    }
+
     /// What happened and what to do next.
     pub fn detail(&self) -> &str {
         &self.0.detail
