@@ -46,10 +46,12 @@ static void about(const usher_seat *seat) {
         if (!say("Licensed to ", usher_json_get(json, "/license/licensee"), ": ")) {
             printf("Licensed to you: ");
         }
-        say("", usher_json_get(json, "/license/plan_name"), ", ");
-        say("", usher_json_get(json, "/license/seats_in_use"), " of ");
+        say("", usher_json_get(json, "/license/plan_name"), "");
         char *seats = usher_json_get(json, "/license/seats");
-        printf("%s in use.\n", seats && strlen(seats) < strlen("10000000") ? seats : "unlimited");
+        if (say(", ", usher_json_get(json, "/license/seats_in_use"), " of ")) {
+            printf("%s in use", seats && strlen(seats) < strlen("10000000") ? seats : "unlimited");
+        }
+        printf(".\n");
         usher_free(seats);
     }
     for (int at = 0; say_item(json, "warnings", at, "", "\n"); at++) {

@@ -66,9 +66,10 @@ final class Studio {
         if (seat.isTrial()) {
           System.out.printf("Trial: %d days left.%n", seat.daysLeft().orElse(0));
         } else {
-          var seats = about.seats().orElse(1);
-          System.out.printf("Licensed to %s: %s, %d of %s in use.%n", about.licensee().orElse("you"),
-              about.planName().orElse(""), about.seatsInUse().orElse(1), seats < 10_000_000 ? seats : "unlimited");
+          var seats = about.seats().orElse(0);
+          var inUse = ", %d of %s in use".formatted(about.seatsInUse().orElse(0), seats < 1e7 ? seats : "unlimited");
+          System.out.printf("Licensed to %s: %s%s.%n", about.licensee().orElse("you"), about.planName().orElse(""),
+              seats > 0 ? inUse : "");
         }
         seat.warnings().forEach(System.out::println);
         System.out.println("Type a license key, check, deactivate or quit.");

@@ -40,9 +40,9 @@ for (let typed = ''; typed !== 'quit'; typed = (await terminal.question('> ')).t
     }
     typed = '';
     const { licensee = 'you', planName, seatsInUse, seats } = seat.license;
-    const most = seats < 1e7 ? seats : 'unlimited';
+    const inUse = seats ? `, ${seatsInUse} of ${seats < 1e7 ? seats : 'unlimited'} in use` : '';
     if (seat.trial) console.log(`Trial: ${seat.daysLeft} days left.`);
-    else console.log(`Licensed to ${licensee}: ${planName}, ${seatsInUse} of ${most} in use.`);
+    else console.log(`Licensed to ${licensee}: ${planName}${inUse}.`);
     console.log([...seat.warnings, 'Type a license key, check, deactivate or quit.'].join('\n'));
   } catch (error) {
     if (!(error instanceof UsherError)) throw error;

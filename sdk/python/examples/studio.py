@@ -48,7 +48,8 @@ while typed != "quit":
         if about and not seat.trial:
             name = about.licensee or "you"
             seats = about.seats if (about.seats or 0) < 10_000_000 else "unlimited"
-            print(f"Licensed to {name}: {about.plan_name}, {about.seats_in_use} of {seats} in use.")
+            in_use = f", {about.seats_in_use} of {seats} in use" if seats else ""
+            print(f"Licensed to {name}: {about.plan_name}{in_use}.")
         else:
             print(f"Trial: {seat.days_left} days left.")
         print(*seat.warnings, "Type a license key, check, deactivate or quit.", sep="\n")

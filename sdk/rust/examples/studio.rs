@@ -78,12 +78,12 @@ fn about(seat: &Seat) {
                 about.licensee.unwrap_or("you".into()),
                 about.plan_name.unwrap_or_default(),
             );
-            let (in_use, limit) = (
-                about.seats_in_use.unwrap_or(1),
-                about.seats.filter(|seats| *seats < 10_000_000),
-            );
-            let seats = limit.map_or_else(|| "unlimited".to_owned(), |seats| seats.to_string());
-            println!("Licensed to {name}: {plan}, {in_use} of {seats} in use.");
+            let in_use = match about.seats_in_use.zip(about.seats) {
+                Some((in_use, 10_000_000..)) => format!(", {in_use} of unlimited in use"),
+                Some((in_use, seats)) => format!(", {in_use} of {seats} in use"),
+                None => String::new(),
+            };
+            println!("Licensed to {name}: {plan}{in_use}.");
         }
         _ => println!("Trial: {} days left.", seat.days_left().unwrap_or(0)),
     }

@@ -42,8 +42,8 @@ for (var typed = ""; typed != "quit"; typed = (Ask("> ") ?? "quit") is not "" an
         }
         typed = "";
         Console.WriteLine(seat is { IsTrial: false, License: { } about }
-            ? $"Licensed to {about.Licensee ?? "you"}: {about.PlanName}, {about.SeatsInUse} of "
-                + (about.Seats < 10_000_000 ? $"{about.Seats} in use." : "unlimited in use.")
+            ? $"Licensed to {about.Licensee ?? "you"}: {about.PlanName}" + (about.Seats is null ? "."
+                : $", {about.SeatsInUse} of {(about.Seats < 10_000_000 ? about.Seats : "unlimited")} in use.")
             : $"Trial: {seat.DaysLeft} days left.");
         Console.WriteLine(string.Join('\n', seat.Warnings.Append("Type a license key, check, deactivate or quit.")));
     }
