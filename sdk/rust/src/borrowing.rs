@@ -289,13 +289,12 @@ impl Borrowing {
         Ok(loan)
     }
 
-    /// The loan that is valid now, if there is one.
+    /// The loan that is valid now, if there is one. Loans of other keys come last.
     pub fn current(&self) -> Result<Option<Loan>, Error> {
-        let valid = self
-            .files()
-            .held(&self.clock)?
-            .into_iter()
-            .find(|loan| loan.token.life_left(&self.clock.now()) > 0.0);
+        let files = self.files();
+        let valid = (files.held(&self.clock)?.into_iter())
+            .filter(|loan| loan.token.life_left(&self.clock.now()) > 0.0)
+            .min_by_key(|loan| files.is_of_other_key(loan));
         let permit = || {
             self.imported_permits()
                 .find(|stored| !stored.held.has_run_out(&self.clock.now()))
@@ -333,7 +332,7 @@ impl Borrowing {
     }
 
     fn files(&self) -> LoanFiles {
-        LoanFiles::find(&self.directory, self.identity.license.prefix(), &self.identity.verifier)
+        LoanFiles::find(&self.directory, &self.identity.license, &self.identity.verifier)
     }
 
     /// For a key that was imported from another system, returns the loan files under the product's prefix. A

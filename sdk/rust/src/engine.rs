@@ -8,12 +8,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use crate::clock::Reading;
-use crate::error::Error;
+use crate::error::{Error, ErrorKind};
 use crate::exchange::{Exchange, Reply};
 use crate::files::SeatLoans;
 use crate::permit::{Held, HeldPermit, Keeper, NotStarted};
 use crate::progress::{Progress, Shared, StateFile};
-use crate::protocol::{Action, Call, Deleted, Ending, Kept, Phase, Protocol, SignedTerms, State, StateChange};
+use crate::protocol::{
+    Action, Call, Deleted, Ending, HeldLoan, Kept, Phase, Protocol, SignedTerms, State, StateChange,
+};
 use crate::settings::KeySource;
 use crate::start_context::Start;
 use crate::warnings::warning;
@@ -210,7 +212,7 @@ impl Engine {
         ))
     }
 
-    /// Handles a failed first acquire: starts from a spare permit, or returns the error.
+    /// Handles a failed first acquire: starts from a spare permit or loan, or returns the error.
     fn failed(&mut self, error: Error) -> Result<Next, Error> {
         if self.is_moving {
             return Err(error);
@@ -219,16 +221,25 @@ impl Engine {
             return self.finish(Err(error));
         }
         let (is_refused, is_mistyped) = (error.is_refusal(), self.start.has_mistyped_key);
-        if is_refused && self.start.is_explicit() {
-            return self.finish(Err(error));
-        }
+        let is_final = is_refused && self.start.is_explicit();
         let why = match (is_refused, is_mistyped) {
             (true, _) => &unusable(&error),
             (_, true) => "has a typing error",
             _ => "could not be checked, because no server answered",
         };
-        if let Some(next) = self.resume_spare(why) {
+        if !is_final && let Some(next) = self.resume_spare(why) {
             return Ok(next);
+        }
+        // The loan itself may fill the license, if this key has replaced its key.
+        let may_use_loan = !is_final || error.kind() == ErrorKind::LimitReached;
+        if may_use_loan && let Some(loan) = self.loans.as_mut().and_then(SeatLoans::take_spare) {
+            warning!("The license key {why}. The borrowed seat of this computer is used");
+            self.start.kept_key = None;
+            let loan = Some(loan);
+            return Ok(Next::Session(Box::new(Kept {
+                loan,
+                ..Kept::default()
+            })));
         }
         let mistyped = (is_mistyped && self.start.source == KeySource::Given).then(|| {
             Error::configuration(format!("The license key has a mistyped character. {}", error.message()))
@@ -344,15 +355,15 @@ impl Engine {
             if seat.phase == Phase::Paused {
                 self.open_state_file();
             }
-            let loan = self.loans.as_mut().and_then(|loans| loans.latest(&self.shared.clock));
+            let loan = self.latest_loan();
             return self.protocol.hurry(&now, loan);
         }
         let is_due = seat.phase == Phase::Holding && self.protocol.call_in(&now) <= 0.0;
         if is_working && is_due && seat.state(&now) != State::Active {
             // Another program may have borrowed the seat.
-            let license = seat.token.as_ref().map(|token| &token.allowance.claims.license);
-            let loan = self.loans.as_mut().and_then(|loans| loans.latest(&self.shared.clock));
-            if let Some(loan) = loan.filter(|loan| Some(&loan.token.allowance.claims.license) == license) {
+            let license = seat.token.as_ref().map(|token| token.allowance.claims.license.clone());
+            let loan = self.latest_loan();
+            if let Some(loan) = loan.filter(|loan| Some(&loan.token.allowance.claims.license) == license.as_ref()) {
                 return self.protocol.hurry(&now, Some(loan));
             }
         }
@@ -366,6 +377,11 @@ impl Engine {
         let actions = self.protocol.pause(&now);
         progress.standing = self.protocol.shown();
         actions
+    }
+
+    fn latest_loan(&mut self) -> Option<HeldLoan> {
+        let running = self.protocol.standing().token.as_ref();
+        self.loans.as_mut()?.latest(&self.shared.clock, running)
     }
 
     fn pause_in(&self, now: &Reading) -> f64 {
@@ -402,7 +418,7 @@ impl Engine {
             Action::Send(call) => return self.send(&call),
             Action::CheckLoan(loan) => {
                 let is_held = self.loans.as_ref().is_some_and(|loans| loans.files.keep(&loan));
-                let latest = self.loans.as_mut().and_then(|loans| loans.latest(&self.shared.clock));
+                let latest = self.latest_loan();
                 return self
                     .protocol
                     .loan_checked(loan, &self.shared.clock.now(), latest, is_held);
@@ -472,8 +488,9 @@ impl Engine {
         let shared = &self.shared;
         let may_send = |socket: &TcpStream| shared.progress().may_send(&call.request, socket);
         let sent = shared.clock.now();
-        let has_permit = self.start.spare.is_some() && shared.progress().started.is_none();
-        self.exchange.transport.has_spare = has_permit || self.protocol.can_start_offline(&sent);
+        let has_spare = self.start.spare.is_some() || self.loans.iter().any(|loans| loans.spare.is_some());
+        let is_starting = shared.progress().started.is_none();
+        self.exchange.transport.has_spare = (has_spare && is_starting) || self.protocol.can_start_offline(&sent);
         let reply = self.exchange.make(call, &may_send);
         self.exchange.transport.has_spare = false;
         shared.progress().heartbeat = None;

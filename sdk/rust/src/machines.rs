@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use crate::activation::Activation;
 use crate::error::{Error, ErrorAction};
-use crate::files::{KeptKey, StoredPermit};
+use crate::files::{KeptKey, LoanFiles, StoredPermit};
 use crate::identity::Identity;
 use crate::meter::Leftovers;
 use crate::net::{Transport, attempt_timeout};
@@ -38,7 +38,7 @@ impl Options {
 
     /// Frees this machine's seat for another machine, and deletes its permits and the kept key. The server must be
     /// reachable, and the call uses one of the license's moves. Returns `false` if this machine has neither a paid
-    /// permit nor a kept key.
+    /// permit nor a kept key. A borrowed seat must be returned first.
     ///
     /// A running [`Seat`](crate::Seat) is lost within 20 seconds, as in other processes.
     /// [`Seat::deactivate`](crate::Seat::deactivate) releases it immediately.
@@ -62,6 +62,9 @@ impl Options {
             }
             if paid.is_empty() && !has_key {
                 return Ok(false);
+            }
+            if let Some(directory) = settings.state_dir().filter(|_| paid.is_empty()) {
+                LoanFiles::find(&directory, &identity.license, &identity.verifier).require_none(&settings.clock())?;
             }
             let (entered, source) = settings.license()?;
             let key = matches!(source, KeySource::Given | KeySource::Kept).then_some(entered.key.as_str());

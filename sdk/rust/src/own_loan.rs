@@ -10,7 +10,7 @@ use crate::allowance::{Allowance, BORROWED};
 use crate::borrowing::{Borrowing, Loan};
 use crate::clock::minute;
 use crate::digest::{hex, random};
-use crate::error::Error;
+use crate::error::{Error, ErrorAction};
 use crate::exchange::{Exchange, Reply, RequestIds, WantedLoan};
 use crate::identity::Identity;
 use crate::net::attempt_timeout;
@@ -29,9 +29,8 @@ impl Seat {
     /// that. After an error, the seat is as it was.
     pub fn borrow(&self, days: u32) -> Result<Loan, Error> {
         if !(1..=DAYS_MAX).contains(&days) {
-            return Err(Error::configuration(format!(
-                "days must be a whole number from 1 to {DAYS_MAX}."
-            )));
+            let error = Error::configuration(format!("days must be a whole number from 1 to {DAYS_MAX}."));
+            return Err(error.for_user(format!("Choose from 1 to {DAYS_MAX} days."), ErrorAction::Retry));
         }
         let (_working, shared) = (self.block(false)?, self.shared().ok_or_else(Error::no_seat)?);
         let borrowing = self.options.borrowing()?;
@@ -41,6 +40,7 @@ impl Seat {
         self.meters.refill_for_loan(extended.clone(), report);
         let wanted_end = shared.clock.now().wall + f64::from(days) * 86_400.0;
         let running = self.standing().token.map(|token| token.allowance);
+        let known_meters = running.as_ref().map(|it| it.signed.display.meters.clone());
         let lasting = running.filter(|it| extended.is_some() && it.expires_at() >= wanted_end);
         let (mut loan, meters) = if let Some(lasting) = lasting {
             (Loan::of(&lasting), lasting.signed.display.meters.clone())
@@ -68,6 +68,10 @@ impl Seat {
             };
             let loan = borrowing.current()?.unwrap_or(stored);
             shared.ask(Duration::MAX);
+            // The running loan did not know of a change of the plan.
+            if extended.is_some() && known_meters.as_ref() != Some(&meters) {
+                self.meters.refill_for_loan(borrowing.code_of(&granted)?, report);
+            }
             (loan, meters)
         };
         let can_spend = |name: &String| self.meter(name).is_ok_and(|balance| balance.left != Some(0));

@@ -11,6 +11,7 @@ use crate::exchange::{Exchange, RequestIds};
 use crate::files::{LoanFiles, SeatLoans, Store, StoredPermit, own_slot, private};
 use crate::identity::Identity;
 use crate::machine::{Grade, Machine};
+use crate::net::Transport;
 use crate::progress::Shared;
 use crate::protocol::{Kept, Protocol, Token};
 use crate::settings::{KeyChoice, KeySource, Settings};
@@ -32,16 +33,11 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
     let is_for_all_accounts = shares_permit(settings, &identity)?;
     let headers = acquire_headers(settings, &identity, is_for_all_accounts)?;
     usage::check(&settings.options.named)?;
-    for server in transport.servers.iter().filter(|server| server.is_readable()) {
-        warning!("{server} is not encrypted: others on the network can read the license key. Use https.");
-    }
-    if settings.state_dir().is_none() {
-        warning!("{NO_STATE_DIR}");
-    }
+    warn_of_settings(settings, &transport);
     identity.machine.remember();
     transport.hardware_hash.clone_from(&identity.machine.hardware_hash);
 
-    let (store, loans, mut kept, instance) = read_sessions(settings, &identity);
+    let (store, mut loans, mut kept, instance) = read_sessions(settings, &identity);
     let now = clock.now();
     let cover = |token: &Token| {
         released?
@@ -71,10 +67,16 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
     let fallback = (identity.bought().next())
         .filter(|_| identity.source == KeySource::Trial)
         .cloned();
-    if spare.is_some() || fallback.is_some() || identity.has_mistyped_key() {
+    let has_spare_loan = loans.as_mut().filter(|_| !is_next).is_some_and(|loans| {
+        loans.find_spare(&clock, |token| cover(token).is_none());
+        loans.spare.is_some()
+    });
+    if spare.is_some() || has_spare_loan || fallback.is_some() || identity.has_mistyped_key() {
         pace.acquire_timeout = pace.acquire_timeout.min(SPARE_AFTER_SECONDS);
     }
-    let keeps_key = settings.options.keeps_key && (is_explicit || is_next) && !has_loan;
+    let is_loan_of_key = (loans.as_ref().zip(kept.loan.as_ref()))
+        .is_some_and(|(loans, loan)| loans.files.key_of(loan) == loans.files.key);
+    let keeps_key = settings.options.keeps_key && (is_explicit || is_next) && (!has_loan || is_loan_of_key);
     let start = Start {
         released,
         timeout: pace.timeout,
@@ -125,6 +127,15 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
         shared: Arc::new(Shared::new(clock, store, instance)),
     };
     Ok((engine, kept))
+}
+
+fn warn_of_settings(settings: &Settings, transport: &Transport) {
+    for server in transport.servers.iter().filter(|server| server.is_readable()) {
+        warning!("{server} is not encrypted: others on the network can read the license key. Use https.");
+    }
+    if settings.state_dir().is_none() {
+        warning!("{NO_STATE_DIR}");
+    }
 }
 
 /// Returns the identity, and the text that its files add to an error. A missing key fails at once. Other errors, such
@@ -247,8 +258,12 @@ fn read_sessions(settings: &Settings, identity: &Identity) -> (Store, Option<Sea
         store.adopt(&former);
     }
     let record = store.load(verifier, &clock);
-    let files = directory.map(|directory| LoanFiles::find(&directory, license.prefix(), verifier));
-    let mut loans = files.map(|files| SeatLoans::new(files, named.clone()));
+    let mut loans = directory.map(|directory| {
+        let mut files = LoanFiles::find(&directory, license, verifier);
+        // Without an entered key, the loans of all keys are used.
+        files.key.take_if(|_| identity.source == KeySource::Trial);
+        SeatLoans::new(files, named.clone())
+    });
     // After a crash, the next process takes over the session and the instance name, so that it gets the same seat.
     let crashed = record.as_ref().filter(|_| is_owner);
     let instance = Some(license.instance.clone())
@@ -264,7 +279,7 @@ fn read_sessions(settings: &Settings, identity: &Identity) -> (Store, Option<Sea
     let kept = Kept {
         leftover,
         token,
-        loan: loans.as_mut().and_then(|loans| loans.latest(&clock)),
+        loan: loans.as_mut().and_then(|loans| loans.latest(&clock, None)),
         has_unusable: unusable.is_some() || loans.as_ref().is_some_and(|loans| loans.has_unusable),
         other_loan: loans.as_ref().and_then(|loans| loans.other_loan.clone()),
         deleted: store.why_empty(),

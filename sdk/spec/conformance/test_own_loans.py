@@ -57,7 +57,8 @@ def test_a_refused_loan_says_who_can_allow_it_and_changes_nothing(sdk: Sdk, mach
     session = program.seat["session"]
     refusal = program.error("borrow", 3)
     assert (refusal["code"], "administrator" in refusal["user_message"]) == ("LOAN_REFUSED", True)
-    assert [program.error("borrow", days)["code"] for days in (0, 366)] == 2 * ["CONFIGURATION"]
+    for error in (program.error("borrow", days) for days in (0, 366)):
+        assert (error["code"], error["user_message"]) == ("CONFIGURATION", "Choose from 1 to 365 days.")
     program.do("refresh")
     assert (program.state(), program.seat["session"], sessions(vendor, sold)) == ("active", session, [session])
     assert program.do("borrow-current") == {"session": None}
@@ -99,6 +100,18 @@ def test_borrowing_again_refills_the_offline_amounts(sdk: Sdk, machine: Machine,
     assert booked(vendor, sold, "pages") == (100, 100)
     program.do("spend", "pages", 100)
     assert program.error("spend", "pages", 1)["code"] == "CONNECTION_FAILED"
+
+
+def test_borrowing_again_after_an_upgrade_takes_the_new_offline_amounts(
+    sdk: Sdk, machine: Machine, vendor: Vendor
+) -> None:
+    sold = sell(vendor, machine)
+    program = machine.run(sdk).acquire()
+    program.do("borrow", 1)
+    larger = sell(vendor, machine, "--meter", "pages=500/month,offline=100")["plan"]["id"]
+    vendor.cluster.command("license", "update", sold["id"], "--plan", larger)
+    assert program.do("borrow", 2)["unavailable_meters"] == []
+    program.do("spend", "pages", 100)
 
 
 def test_a_refused_extension_keeps_the_holds_through_the_loan(sdk: Sdk, machine: Machine, vendor: Vendor) -> None:

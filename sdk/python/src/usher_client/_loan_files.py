@@ -6,6 +6,8 @@ application saves a token again afterwards.
 The files are named by the key's prefix, so they survive a new license key. A key that was imported from another
 system has an arbitrary prefix. Its loans are therefore stored under the product that their token names, and the
 codes file of the key's prefix points there.
+
+A loan belongs to the key with which it was stored. For a start with another key, it is only a spare.
 """
 
 from __future__ import annotations
@@ -13,18 +15,21 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
+from datetime import date
 from pathlib import Path
-from typing import Iterator, List, Optional
+from typing import Dict, Iterator, List, Optional
 
 from ._actions import UNSAVED
 from ._allowance import Verifier
 from ._clock import Clock
+from ._dates import minute
 from ._errors import ConfigurationError
 from ._files import BROKEN, make_directory, read_private, replace_private
 from ._log import log
 from ._machine import License, prefix
 from ._messages import HeldLoan
+from ._permit_files import key_hash
 from ._store import Record, StateName, Store
 from ._use import Use, explain_other_loan
 
@@ -40,6 +45,8 @@ class Codes:
     requested: Optional[str] = None
     held: List[str] = field(default_factory=list)
     returned: List[str] = field(default_factory=list)
+    keys: Dict[str, str] = field(default_factory=dict)
+    """The hash of each held loan's key, by its code. A loan without one serves every key."""
 
 
 def product_prefix(product: str) -> str:
@@ -50,8 +57,12 @@ def product_prefix(product: str) -> str:
 class LoanFiles:
     """The loans of one product on this machine."""
 
-    def __init__(self, directory: Path, key_prefix: str, hardware_id: str) -> None:
+    def __init__(self, directory: Path, key_prefix: str, hardware_id: str, key: Optional[str]) -> None:
         self.prefix = key_prefix
+        self.key = key
+        """The hash of the key whose loans are used. With None, all are."""
+        self.spare: Optional[HeldLoan] = None
+        """The result of `find_spare`."""
         self._directory = directory
         self._scope = (key_prefix, hardware_id, "loan")
         self._path = directory / f"loans-{StateName(*self._scope, '').stem}.json"
@@ -64,7 +75,7 @@ class LoanFiles:
     @classmethod
     def find(cls, directory: Path, license_: License, hardware_id: str) -> LoanFiles:
         """Return the loan files of the key's prefix, following `moved_to`. Fall back to the product's prefix."""
-        own = cls(directory, prefix(license_.key), hardware_id)
+        own = cls(directory, prefix(license_.key), hardware_id, key_hash(license_.key))
         with contextlib.suppress(*BROKEN):
             if not own._path.exists() and license_.product:
                 of_product = own.under(product_prefix(license_.product))
@@ -79,13 +90,13 @@ class LoanFiles:
 
     def under(self, key_prefix: str) -> LoanFiles:
         """Return this machine's files of another prefix."""
-        return LoanFiles(self._directory, key_prefix, self._scope[1])
+        return LoanFiles(self._directory, key_prefix, self._scope[1], self.key)
 
     def codes(self) -> Codes:
         """Return the codes; none if the file is missing. Raise `ConfigurationError` if it cannot be read."""
         try:
             kept = json.loads(read_private(self._path))
-            return Codes(kept["requested"], list(kept["held"]), list(kept["returned"]))
+            return Codes(kept["requested"], list(kept["held"]), list(kept["returned"]), dict(kept.get("keys", {})))
         except (FileNotFoundError, NotADirectoryError):
             return Codes()
         except BROKEN as error:
@@ -94,9 +105,11 @@ class LoanFiles:
             ) from error
 
     def set_codes(self, codes: Codes, moved_to: Optional[str] = None) -> None:
-        """Replace the codes, and delete the tokens that are no longer held."""
-        pointer = {} if moved_to is None else {"moved_to": moved_to}
-        dropped = set(self.codes().held) - set(codes.held)
+        """Replace the codes, and delete the tokens that are no longer held. A new loan belongs to `key`."""
+        pointer, before = {} if moved_to is None else {"moved_to": moved_to}, self.codes()
+        dropped = set(before.held) - set(codes.held)
+        keys = {code: before.keys.get(code) if code in before.held else self.key for code in codes.held}
+        codes = replace(codes, keys={code: key for code, key in keys.items() if key})
         try:
             make_directory(self._directory)
             replace_private(self._path, json.dumps({**asdict(codes), **pointer}))
@@ -119,9 +132,42 @@ class LoanFiles:
         loans = filter(None, (self.load(code, verifier, clock) for code in self.codes().held))
         return sorted(loans, key=lambda loan: -loan.allowance.claims.exp)
 
-    def latest(self, verifier: Verifier, clock: Clock, use: Use) -> Optional[HeldLoan]:
+    def key_of(self, loan: HeldLoan) -> Optional[str]:
+        """Return the hash of the key with which a loan was stored, if it is known."""
+        with contextlib.suppress(ConfigurationError):
+            return self.codes().keys.get(loan.code)
+        return None
+
+    def is_of_other_key(self, loan: HeldLoan) -> bool:
+        """Return whether a loan is only a spare."""
+        return self.key is not None and self.key_of(loan) not in (None, self.key)
+
+    def _valid(self, verifier: Verifier, clock: Clock) -> List[HeldLoan]:
+        with contextlib.suppress(ConfigurationError):
+            return [loan for loan in self.held(verifier, clock) if loan.seconds_left(clock.now()) > 0]
+        return []
+
+    def find_spare(self, verifier: Verifier, clock: Clock, use: Use, released: Optional[date]) -> None:
+        """Set `spare` to a loan of another key that could start the application."""
+        others = filter(self.is_of_other_key, self._valid(verifier, clock))
+        fitting = (it for it in others if it.allowance.claims.covers_use(use) and it.allowance.claims.covers(released))
+        self.spare = next(fitting, None)
+
+    def take_spare(self) -> Optional[HeldLoan]:
+        """Return `spare` once, locked as in `latest`."""
+        loan, self.spare = self.spare, None
+        return loan if loan and (not loan.allowance.claims.sum or self._claim(loan.code)) else None
+
+    def require_none(self, verifier: Verifier, clock: Clock) -> None:
+        """Raise an error if the machine has a valid loan."""
+        for loan in self._valid(verifier, clock):
+            words = f"This computer has a borrowed seat until {minute(loan.allowance.claims.exp)}. Return it first."
+            raise ConfigurationError(words)._for_user(words, "retry")
+
+    def latest(self, verifier: Verifier, clock: Clock, use: Use, running: Optional[str] = None) -> Optional[HeldLoan]:
         """Return the loan for `use` that ends last, unless it ended long ago. An unreadable file counts as no loan.
 
+        A loan of another key counts only if its license is `running`, as after the key was replaced.
         A loan whose units add up (the claim `sum`) is locked, so no other process gets it until `leave`.
         """
         try:
@@ -131,6 +177,8 @@ class LoanFiles:
             return None
         for loan in loans:
             claims, left = loan.allowance.claims, loan.seconds_left(now)
+            if claims.lic != running and self.is_of_other_key(loan):
+                continue
             is_suitable = left > -MENTIONED_SECONDS and claims.covers_use(use)
             if is_suitable and (left <= 0 or not claims.sum or self._claim(loan.code)):
                 return loan

@@ -204,9 +204,9 @@ class Loans:
         return self._files.under(home) if moves else self._files
 
     def current(self) -> Optional[Loan]:
-        """Return the loan that is valid now, if there is one."""
-        loans, permits = self._files.held(self._verifier, self._clock), self._imported()
-        now = self._clock.now()
+        """Return the loan that is valid now, if there is one. Loans of other keys come last."""
+        loans = sorted(self._files.held(self._verifier, self._clock), key=self._files.is_of_other_key)
+        permits, now = self._imported(), self._clock.now()
         valid: List[Union[Allowance, Permit]] = [loan.allowance for loan in loans if loan.seconds_left(now) > 0]
         valid += [held.permit for held in permits if held.seconds_left(now) > 0]
         return _described(valid[0]) if valid else None

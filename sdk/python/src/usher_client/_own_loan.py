@@ -27,7 +27,8 @@ _TOO_OLD = "The license server is too old for this; its administrator can upgrad
 def checked_days(days: object) -> int:
     """Return the length of a loan."""
     if isinstance(days, bool) or not isinstance(days, int) or not 1 <= days <= DAYS_MAX:
-        raise ConfigurationError(f"days must be a whole number from 1 to {DAYS_MAX}.")
+        error = ConfigurationError(f"days must be a whole number from 1 to {DAYS_MAX}.")
+        raise error._for_user(f"Choose from 1 to {DAYS_MAX} days.", "retry")
     return days
 
 
@@ -58,6 +59,9 @@ def borrow(engine: Engine, settings: Settings, clock: Clock, days: int) -> Loan:
         loan = borrowing.current() or stored
         engine.use_loans(borrowing._files)
         engine.refresh()
+        # The running loan did not know of a change of the plan.
+        if extended and running is not None and running.display.meters != allowance.display.meters:
+            _take_offline_amounts(engine, borrowing._code_of(allowance.claims.sid))
     failing = [name for name in allowance.display.meters or () if not _can_spend(engine, name)]
     return replace(loan, unavailable_meters=tuple(failing))
 

@@ -19,7 +19,7 @@ from ._checks import unusable
 from ._clock import Reading
 from ._dates import minute
 from ._engine import Engine
-from ._errors import ConfigurationError, Refused, SeatLost, UsherError, mistyped_key
+from ._errors import ConfigurationError, LimitReached, Refused, SeatLost, UsherError, mistyped_key
 from ._holder import naming_copy
 from ._log import log
 from ._messages import (
@@ -229,8 +229,9 @@ class Runner(Engine):
             return protocol.pause(now) if self._pause_in(now) <= 0 else []
 
     def _latest_loan(self) -> Optional[HeldLoan]:
-        self._loans = self._loans and self._loans.followed()
-        return self._loans.latest(self._verifier, self._clock, self._use) if self._loans else None
+        self._loans, claims = self._loans and self._loans.followed(), self.standing.claims
+        running = None if claims is None else claims.lic
+        return self._loans.latest(self._verifier, self._clock, self._use, running) if self._loans else None
 
     def _leave_session(self, action: LeaveSession) -> None:
         """Unlock the state file too, so that another program of this computer can store its token."""
@@ -279,7 +280,7 @@ class Runner(Engine):
             # could still be used offline.
             unsent = Missed(UsherError("The stored token cannot be deleted."), maybe_sent=False)
             return self.protocol.answered(call, sent, sent, unsent)
-        has_spare = not self.started.done() and (self.protocol.can_start_offline(sent) or self._checks.has_spare)
+        has_spare = not self.started.done() and (self.protocol.can_start_offline(sent) or self._has_spare())
         outcome = self._exchange.make(call, may_send, has_spare=has_spare)
         with self._wake:
             self._is_interruptible = False
@@ -291,6 +292,9 @@ class Runner(Engine):
             self._store.forget()
             return []
         return self.protocol.answered(call, sent, self._clock.now(), outcome)
+
+    def _has_spare(self) -> bool:
+        return self._checks.has_spare or bool(self._loans and self._loans.spare)
 
     def _until_release(self) -> bool:
         """Called just before a poll or a heartbeat is sent. From then on, a release interrupts it."""
@@ -335,10 +339,9 @@ class Runner(Engine):
             self._instead = None
             self.work.resumed(self._clock.now().boot)
         elif isinstance(action, Started):
-            allowance = self.standing.allowance
-            # Do not keep the key after a start from a loan. A loan works with any key of its product, so the key is
-            # unverified.
-            if allowance is not None and allowance.session_id != BORROWED:
+            allowance, loans, loan = self.standing.allowance, self._loans, self._kept.loan
+            is_of_key = loans is not None and loan is not None and loans.key_of(loan) == loans.key
+            if allowance is not None and (allowance.session_id != BORROWED or is_of_key):
                 self._keys.keep(allowance.claims.lic, self._verifier.parts.header, self._clock.now())
             self.started.set_result(None)
         elif isinstance(action, Failed):
@@ -363,16 +366,28 @@ class Runner(Engine):
         elif isinstance(error, Refused):
             if not self._keys.is_explicit and self._checks.resume_other(unusable(error)):
                 return
+            # The loan itself may fill the license, if this key has replaced its key.
+            if (not self._keys.is_explicit or isinstance(error, LimitReached)) and self._resume_loan(unusable(error)):
+                return
         else:
             is_mistyped = _pasted.is_mistyped_key(self._keys.entered or "")
             why = "has a typing error" if is_mistyped else "could not be checked, because no server answered"
-            if self._checks.resume_other(why):
+            if self._checks.resume_other(why) or self._resume_loan(why):
                 return
             if self._kept.uncovered is not None:
                 error = not_covered(self._kept.uncovered.claims)
             elif is_mistyped and self._keys.is_given:
                 error = mistyped_key(ConfigurationError(f"The license key has a mistyped character. {error.message}"))
         self.started.set_exception(error)
+
+    def _resume_loan(self, why: str) -> bool:
+        """Start from the loan of another key, if there is one. `why` says what is wrong with the entered key."""
+        loan = self._loans.take_spare() if self._loans else None
+        if loan is not None:
+            log.warning("The license key %s. The borrowed seat of this computer is used", why)
+            self._kept = Kept(loan=loan)
+            self._perform(self.protocol.start(self._clock.now(), self._kept))
+        return loan is not None
 
     def _log_change(self, change: StateChange) -> None:
         reason = f": {change.reason}" if change.reason else ""

@@ -63,6 +63,16 @@ _FILES_STAY = (
 )
 
 
+def _loans_of(settings: Settings) -> Optional[LoanFiles]:
+    """Return the machine's loans. Without an entered key, those of all keys are used."""
+    if settings.state_dir is None:
+        return None
+    loans = LoanFiles.find(settings.state_dir, settings.license, settings.fingerprint.value)
+    if settings.keys.entered is None:
+        loans.key = None
+    return loans
+
+
 class _Seat(Terms):
     """The base class of `Seat` and `AsyncSeat`."""
 
@@ -197,6 +207,8 @@ class _Seat(Terms):
         if choice.fallback is not None or not (paid or (keys.is_kept and keys.kept.has_any())):
             return False
         with settings.scope.renaming(), log.collecting(self._warnings):
+            if not paid and (loans := _loans_of(settings)):
+                loans.require_none(settings.verifier, self._clock)
             for held in paid:
                 self._end_activation(settings, held.permit)
                 try:
@@ -320,10 +332,12 @@ class _Seat(Terms):
         )
         pace = Pace(len(settings.servers), settings.timeout, settings.acquire_timeout, settings.wait)
         has_spare = any(held.can_start(now, settings.released) for held in choice.others)
-        if has_spare or choice.fallback or _pasted.is_mistyped_key(settings.license.key):
-            pace = replace(pace, acquire_timeout=min(pace.acquire_timeout, PASS_OVER_SECONDS))
-        loans = LoanFiles.find(settings.state_dir, settings.license, hardware_id) if settings.state_dir else None
+        loans = _loans_of(settings)
         loan = loans.latest(verifier, self._clock, settings.use) if loans else None
+        if loans and not settings.keys.is_next:
+            loans.find_spare(verifier, self._clock, settings.use, settings.released)
+        if has_spare or (loans and loans.spare) or choice.fallback or _pasted.is_mistyped_key(settings.license.key):
+            pace = replace(pace, acquire_timeout=min(pace.acquire_timeout, PASS_OVER_SECONDS))
         # A token whose units add up (the claim `sum`) may be used only by the process that owns the state file.
         claims = record.allowance.claims if record else None
         usable = record if claims and claims.covers_use(settings.use) and (owner or not claims.sum) else None

@@ -247,10 +247,7 @@ impl Diagnosis {
             return false;
         };
         let clock = settings.clock();
-        if let Some(loan) = LoanFiles::find(&directory, license.prefix(), &verifier)
-            .recent(&clock)
-            .first()
-        {
+        if let Some(loan) = LoanFiles::find(&directory, license, &verifier).recent(&clock).first() {
             let detail = format!("valid until {}", minute(loan.token.allowance.expires_at()));
             if loan.token.life_left(&clock.now()) > 0.0 {
                 self.ok("borrowed seat", detail);

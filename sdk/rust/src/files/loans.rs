@@ -2,18 +2,23 @@
 //!
 //! A token is valid only while its code is listed as held. So one atomic write invalidates all tokens, even if a
 //! running application saves a token again afterwards.
+//!
+//! A loan belongs to the key with which it was stored. For a start with another key, it is only a spare.
 
+use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
+use super::permits::key_hash;
 use super::private;
 use super::store::{StateName, Store};
 use crate::allowance::Verifier;
-use crate::clock::Clock;
-use crate::error::Error;
-use crate::protocol::HeldLoan;
+use crate::clock::{Clock, minute};
+use crate::error::{Error, ErrorAction};
+use crate::machine::License;
+use crate::protocol::{HeldLoan, Token};
 use crate::usage::{self, Use};
 
 /// Error messages mention an expired loan for this long after its end.
@@ -31,6 +36,16 @@ pub(crate) struct Codes {
     /// For an imported key, whose prefix is arbitrary: the product's prefix, under which its loans are filed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) moved_to: Option<String>,
+}
+
+/// The file of the codes.
+#[derive(Default, Serialize, Deserialize)]
+struct CodesFile<C> {
+    #[serde(flatten)]
+    codes: C,
+    /// The hash of each held loan's key, by its code. A loan without one serves every key.
+    #[serde(default)]
+    keys: BTreeMap<String, String>,
 }
 
 /// Keeps only the last `RETURNED_MAX` return codes.
@@ -52,15 +67,18 @@ pub(crate) fn product_prefix(product: &str) -> String {
 pub(crate) struct LoanFiles {
     directory: PathBuf,
     pub(crate) prefix: String,
+    /// The hash of the key whose loans are used. With `None`, all are.
+    pub(crate) key: Option<String>,
     verifier: Verifier,
 }
 
 impl LoanFiles {
     /// The loan files of the key's prefix, following `moved_to`. If there are none, tries the product's prefix.
-    pub(crate) fn find(directory: &Path, prefix: &str, verifier: &Verifier) -> Self {
+    pub(crate) fn find(directory: &Path, license: &License, verifier: &Verifier) -> Self {
         let own = Self {
             directory: directory.to_owned(),
-            prefix: prefix.to_owned(),
+            prefix: license.prefix().to_owned(),
+            key: Some(key_hash(&license.key)),
             verifier: verifier.clone(),
         };
         let other = match &verifier.product {
@@ -84,8 +102,12 @@ impl LoanFiles {
     }
 
     pub(crate) fn codes(&self) -> Result<Codes, Error> {
+        Ok(self.read()?.codes)
+    }
+
+    fn read(&self) -> Result<CodesFile<Codes>, Error> {
         private::read(&self.path()).or_else(|error| match error.kind() {
-            ErrorKind::NotFound | ErrorKind::NotADirectory => Ok(Codes::default()),
+            ErrorKind::NotFound | ErrorKind::NotADirectory => Ok(CodesFile::default()),
             _ => Err(Error::configuration(format!(
                 "{} cannot be read: {error}. If it is damaged, delete it and have its loans written off.",
                 self.path().display()
@@ -93,11 +115,20 @@ impl LoanFiles {
         })
     }
 
-    /// Replaces the codes, and deletes the tokens that are no longer held.
+    /// Replaces the codes, and deletes the tokens that are no longer held. A new loan belongs to `key`.
     pub(crate) fn set_codes(&self, codes: &Codes) -> Result<(), Error> {
-        let (before, path) = (self.codes()?.held, self.path());
-        private::write(&path, codes).map_err(|error| private::unwritable(&path, &error))?;
-        for code in before.iter().filter(|code| !codes.held.contains(code)) {
+        let (
+            CodesFile {
+                codes: before,
+                mut keys,
+            },
+            path,
+        ) = (self.read()?, self.path());
+        keys.retain(|code, _| codes.held.contains(code));
+        let added = codes.held.iter().filter(|code| !before.held.contains(code));
+        keys.extend(added.filter_map(|code| Some((code.clone(), self.key.clone()?))));
+        private::write(&path, &CodesFile { codes, keys }).map_err(|error| private::unwritable(&path, &error))?;
+        for code in before.held.iter().filter(|code| !codes.held.contains(code)) {
             let mut store = self.store(code);
             store.own();
             store.forget(None);
@@ -131,6 +162,29 @@ impl LoanFiles {
         let mut loans = self.held(clock).unwrap_or_default();
         loans.retain(|loan| loan.token.life_left(&clock.now()) > -MENTIONED_SECONDS);
         loans
+    }
+
+    /// The hash of the key with which a loan was stored, if it is known.
+    pub(crate) fn key_of(&self, loan: &HeldLoan) -> Option<String> {
+        self.read().ok()?.keys.remove(&loan.code)
+    }
+
+    /// Whether a loan is only a spare.
+    pub(crate) fn is_of_other_key(&self, loan: &HeldLoan) -> bool {
+        (self.key.as_ref()).is_some_and(|own| self.key_of(loan).is_some_and(|key| key != *own))
+    }
+
+    fn valid(&self, clock: &Clock) -> impl Iterator<Item = HeldLoan> {
+        (self.recent(clock).into_iter()).filter(|loan| loan.token.life_left(&clock.now()) > 0.0)
+    }
+
+    /// Fails if the machine has a valid loan.
+    pub(crate) fn require_none(&self, clock: &Clock) -> Result<(), Error> {
+        self.valid(clock).next().map_or(Ok(()), |loan| {
+            let until = minute(loan.token.allowance.expires_at());
+            let words = format!("This computer has a borrowed seat until {until}. Return it first.");
+            Err(Error::configuration(words.clone()).for_user(words, ErrorAction::Retry))
+        })
     }
 
     /// Stores a token, unless another process is storing it at this moment.
@@ -170,6 +224,8 @@ pub(crate) struct SeatLoans {
     pub(crate) has_unusable: bool,
     /// The error text about the first valid loan that does not cover the requested units.
     pub(crate) other_loan: Option<String>,
+    /// The result of `find_spare`.
+    pub(crate) spare: Option<HeldLoan>,
 }
 
 impl SeatLoans {
@@ -180,14 +236,33 @@ impl SeatLoans {
             user: None,
             has_unusable: false,
             other_loan: None,
+            spare: None,
         }
     }
 
+    /// Sets `spare` to a loan of another key that could start the application.
+    pub(crate) fn find_spare(&mut self, clock: &Clock, covers_build: impl Fn(&Token) -> bool) {
+        self.spare = self.files.valid(clock).find(|loan| {
+            let covers_use = usage::covers(&loan.token.allowance.usage, &self.named);
+            covers_use && covers_build(&loan.token) && self.files.is_of_other_key(loan)
+        });
+    }
+
+    /// Returns `spare` once, locked as in `latest`.
+    pub(crate) fn take_spare(&mut self) -> Option<HeldLoan> {
+        let spare = self.spare.take();
+        spare.filter(|loan| !loan.token.allowance.usage.adds_up || self.claim(&loan.code))
+    }
+
     /// Returns the usable loan that ends last. A loan whose units add up is locked, so no other process gets it until
-    /// `leave`.
-    pub(crate) fn latest(&mut self, clock: &Clock) -> Option<HeldLoan> {
+    /// `leave`. A loan of another key counts only if its license is that of `running`, as after the key was replaced.
+    pub(crate) fn latest(&mut self, clock: &Clock, running: Option<&Token>) -> Option<HeldLoan> {
         self.files = self.files.followed();
         self.files.recent(clock).into_iter().find(|loan| {
+            let license = &loan.token.allowance.claims.license;
+            if running.is_none_or(|it| it.allowance.claims.license != *license) && self.files.is_of_other_key(loan) {
+                return false;
+            }
             let (stated, left) = (&loan.token.allowance.usage, loan.token.life_left(&clock.now()));
             let covers = usage::covers(stated, &self.named);
             if !covers && left > 0.0 && self.other_loan.is_none() {

@@ -48,8 +48,9 @@ pub(super) fn paused() -> Error {
 pub(super) fn borrowed() -> Error {
     let message =
         "A borrowed seat makes no calls, so it can use only unlimited meters and what this computer already holds.";
-    let error = Error::connection(message)
-        .with_remedy("Return the seat. If the meter has an offline amount, you can also borrow it again.");
+    let error = Error::connection(message).with_remedy(
+        "Return the seat, or borrow it again to get the meter's offline amount. One account of a computer can have it.",
+    );
     let words = error.advice();
     error.for_user(words, ErrorAction::Retry)
 }

@@ -30,7 +30,9 @@ _SLICE_SECONDS = 0.2
 _RELEASED = "The seat was released."
 _PAUSED = "A paused seat has no session."
 _ON_LOAN = "A borrowed seat makes no calls, so it can use only unlimited meters and what this computer already holds."
-_REFILL = "Return the seat. If the meter has an offline amount, you can also borrow it again."
+_REFILL = (
+    "Return the seat, or borrow it again to get the meter's offline amount. One account of a computer can have it."
+)
 
 
 class Engine(Protocol):

@@ -101,7 +101,7 @@ pub(crate) struct StoredPermit {
     is_shared: bool,
 }
 
-fn key_hash(key: &str) -> String {
+pub(super) fn key_hash(key: &str) -> String {
     StateName::new(["permit key", key, "", ""]).stem
 }
 
