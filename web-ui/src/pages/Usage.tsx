@@ -245,9 +245,11 @@ function IdleSeats({ license, asked }: { license: string; asked: StatisticParame
         }
         const isLimited = !isUnlimited(capacity);
         const enough = `${p95 === 1 ? 'seat was' : 'seats were'} enough`;
+        // If all seats were in use, more may have been needed.
+        const ofLimit = idle_at_p95 ? `${enough}, ${idle_at_p95} idle` : 'or fewer in use, which is the limit';
         const statistics: Statistic[] = [
           ['Highest', isLimited ? `${max} of ${capacity}` : max, 'seats in use at once'],
-          ['95% of the time', p95, isLimited ? `${enough}, ${idle_at_p95} idle` : enough],
+          ['95% of the time', p95, isLimited ? ofLimit : enough],
           ['On average', decimal.format(mean), 'seats in use'],
           ['Never needed', idle_at_max, `of ${quantity(capacity, 'seat')}`],
           ['All seats in use', percent.format(full_share), 'of the time'],
