@@ -86,7 +86,7 @@ moving: network-namespace debian/libreoffice $(KIT) server ## Import what a real
 compat: $(KIT) server ## Check that this build keeps the surface and the data of every release
 	$(PYTEST) tests/compat $(CHOSEN)
 
-upgrade: network-namespace $(KIT) server ## Upgrade a cluster from 0.5.0 under load and back, and from each older release with a stop
+upgrade: network-namespace selling-tools $(KIT) server ## Upgrade a cluster from 0.5.0 under load and back, and from each older release with a stop
 	tests/upgrade/build-release.sh $(RELEASES)
 	RELEASED=$(LAST_RELEASE) $(PYTEST) tests/upgrade -k back_and_forth
 	for release in $(filter-out $(lastword $(RELEASES)),$(RELEASES)); do \

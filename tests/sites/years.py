@@ -143,7 +143,7 @@ def test_one_clock_ten_years_ahead_does_not_move_the_cluster_clock(world: World)
     until(lambda: vendor.shell("usher cluster transfer node-3").returncode == 0)
     until(lambda: vendor.usher("key show", node=3) == vendor.usher("key show"), "it takes its peers' certificate")
     says(vendor, "status", NEEDS_ATTENTION)
-    assert vendor.usher("status")["cluster"]["at"] < f"{datetime.now(UTC).year + 2}"
+    assert json.loads(vendor.shell("usher -o json status").stdout)["cluster"]["at"] < f"{datetime.now(UTC).year + 2}"
     assert vendor.seats(key, "a", node=3) == ["gold"]
     vendor.nodes[2].stop()
     assert "Correct this machine's clock" not in says(vendor, "doctor", "no majority has the same time")
