@@ -3,7 +3,11 @@
     .venv/bin/python bench/counts.py USHER [--record] [--before USHER] [--top N]
 
 USHER must have symbols. One node runs under valgrind. Its checkpoints are left out, because their number depends on
-the speed of the machine. The exit code is 1 if a count differs from the recorded one.
+the speed of the machine. The exit code is 1 if a count differs from the recorded one by more than 4 %, or 20 % for the
+bytes that indexes move.
+
+The counts also leave out the kernel and replication. Hashes weigh several times too much, because valgrind hides the
+processor's SHA extensions.
 """
 
 from __future__ import annotations

@@ -4,6 +4,7 @@
 
 Each node may allocate 400 MB. The phases are: no load; invalid requests at full speed, which only take processor time;
 acquires with a revoked key; acquires and releases with a valid key. The last two take `--seconds` each.
+Compare the other customer's p99 in those with that of the second phase, "busy cores".
 """
 
 from __future__ import annotations

@@ -5,6 +5,10 @@
 Each session sends a heartbeat every 300 s. In the meantime, one follower is killed and restarted, and the other is
 replaced after the loss of its disk, so that it receives a snapshot. Then, on three new nodes, `--ends` sessions expire
 within about a second, besides a small load of acquires and releases. USHER makes the load for all builds.
+
+It takes the p99 of every 2 s and the median of three restarts, and shows the longest sync and hold of the slowest
+intervals. On the virtual machine of the published figures, a sync takes 35 to 150 ms every two minutes, even while no
+node runs.
 """
 
 from __future__ import annotations
