@@ -177,6 +177,14 @@ def test_a_loan_survives_the_replacement_of_an_imported_key(
     assert Borrowing("5D1E4C97-B72A4E69-A11BF6C4-AF6517E8", product=product).current() is None
 
 
+def test_a_return_code_goes_to_the_server_of_the_product_file(laptop: Laptop, monkeypatch: pytest.MonkeyPatch) -> None:
+    product_file = json.dumps(laptop.node.usher("product", "file", "coditect"))
+    monkeypatch.delenv("USHER_URL")
+    borrowing = Borrowing(laptop.key, product_file=product_file)
+    borrowing.import_file(laptop.file(borrowing=borrowing))
+    assert [borrowing.send(code) for code in borrowing.give_back()] == [True]
+
+
 def test_imported_keys_with_one_prefix_find_the_loans_of_two_products_in_turn(laptop: Laptop) -> None:
     first = Borrowing("SHOP-0001-AAAA")
     first.import_file(laptop.file(borrowing=first))

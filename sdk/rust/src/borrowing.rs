@@ -332,7 +332,7 @@ impl Borrowing {
     }
 
     fn files(&self) -> LoanFiles {
-        LoanFiles::find(&self.directory, &self.identity.license, &self.identity.verifier)
+        self.identity.loans(&self.directory)
     }
 
     /// For a key that was imported from another system, returns the loan files under the product's prefix. A

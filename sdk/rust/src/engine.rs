@@ -107,7 +107,8 @@ impl Engine {
                 Ok(()) => next = Next::Permit(keeper.into()),
                 Err(NotStarted { may_acquire: true, .. }) if !self.start.license.key.is_empty() => {}
                 Err(NotStarted { error, .. }) => {
-                    let spare = self.resume_spare(&unusable(&error));
+                    let (why, may_use_loan) = (unusable(&error), !self.start.is_explicit());
+                    let spare = (self.resume_spare(&why)).or_else(|| may_use_loan.then(|| self.resume_loan(&why))?);
                     next = spare.ok_or_else(|| self.why_not_paid.take().unwrap_or(error))?;
                 }
             }
@@ -231,15 +232,9 @@ impl Engine {
             return Ok(next);
         }
         // The loan itself may fill the license, if this key has replaced its key.
-        let may_use_loan = !is_final || error.kind() == ErrorKind::LimitReached;
-        if may_use_loan && let Some(loan) = self.loans.as_mut().and_then(SeatLoans::take_spare) {
-            warning!("The license key {why}. The borrowed seat of this computer is used");
-            self.start.kept_key = None;
-            let loan = Some(loan);
-            return Ok(Next::Session(Box::new(Kept {
-                loan,
-                ..Kept::default()
-            })));
+        let may_use_loan = !is_final || (error.kind() == ErrorKind::LimitReached && error.machines().is_empty());
+        if may_use_loan && let Some(next) = self.resume_loan(why) {
+            return Ok(next);
         }
         let mistyped = (is_mistyped && self.start.source == KeySource::Given).then(|| {
             Error::configuration(format!("The license key has a mistyped character. {}", error.message()))
@@ -266,6 +261,17 @@ impl Engine {
         Some(Next::Permit(
             Keeper::resumed(&spare, &self.start, &self.exchange).into(),
         ))
+    }
+
+    /// Like `resume_spare`, with the loan of another key.
+    fn resume_loan(&mut self, why: &str) -> Option<Next> {
+        let loan = Some(self.loans.as_mut()?.take_spare()?);
+        warning!("The license key {why}. The borrowed seat of this computer is used");
+        self.start.kept_key = None;
+        Some(Next::Session(Box::new(Kept {
+            loan,
+            ..Kept::default()
+        })))
     }
 
     fn hold_permit(&mut self, keeper: Keeper) -> Next {
@@ -488,7 +494,7 @@ impl Engine {
         let shared = &self.shared;
         let may_send = |socket: &TcpStream| shared.progress().may_send(&call.request, socket);
         let sent = shared.clock.now();
-        let has_spare = self.start.spare.is_some() || self.loans.iter().any(|loans| loans.spare.is_some());
+        let has_spare = self.start.spare.is_some() || self.loans.iter().any(|loans| !loans.spares.is_empty());
         let is_starting = shared.progress().started.is_none();
         self.exchange.transport.has_spare = (has_spare && is_starting) || self.protocol.can_start_offline(&sent);
         let reply = self.exchange.make(call, &may_send);

@@ -1,8 +1,10 @@
 //! Who asks for a seat: the key, the machine, and the permits that the application already has.
 
+use std::path::Path;
+
 use crate::allowance::Verifier;
 use crate::error::Error;
-use crate::files::{PermitFiles, StoredPermit};
+use crate::files::{LoanFiles, PermitFiles, StoredPermit};
 use crate::machine::{License, Machine};
 use crate::release_date::ReleaseDate;
 use crate::settings::{KeySource, Settings};
@@ -122,6 +124,15 @@ impl Identity {
         let mut permits = self.files.as_ref().map(PermitFiles::all).unwrap_or_default();
         permits.retain(|stored| self.license.product.is_some() || stored.prefix == self.license.prefix());
         permits
+    }
+
+    /// The machine's loans. Without an entered key, those of all keys are used.
+    pub(crate) fn loans(&self, directory: &Path) -> LoanFiles {
+        let mut files = LoanFiles::find(directory, &self.license, &self.verifier);
+        files
+            .key
+            .take_if(|_| !matches!(self.source, KeySource::Given | KeySource::Kept));
+        files
     }
 
     /// The permit that a start uses.

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use crate::activation::Activation;
 use crate::error::{Error, ErrorAction};
-use crate::files::{KeptKey, LoanFiles, StoredPermit};
+use crate::files::{KeptKey, StoredPermit};
 use crate::identity::Identity;
 use crate::meter::Leftovers;
 use crate::net::{Transport, attempt_timeout};
@@ -63,8 +63,8 @@ impl Options {
             if paid.is_empty() && !has_key {
                 return Ok(false);
             }
-            if let Some(directory) = settings.state_dir().filter(|_| paid.is_empty()) {
-                LoanFiles::find(&directory, &identity.license, &identity.verifier).require_none(&settings.clock())?;
+            if let Some(directory) = settings.state_dir() {
+                identity.loans(&directory).require_none(&settings.clock())?;
             }
             let (entered, source) = settings.license()?;
             let key = matches!(source, KeySource::Given | KeySource::Kept).then_some(entered.key.as_str());

@@ -8,7 +8,7 @@ use crate::digest::{chance, hex, random};
 use crate::engine::Engine;
 use crate::error::Error;
 use crate::exchange::{Exchange, RequestIds};
-use crate::files::{LoanFiles, SeatLoans, Store, StoredPermit, own_slot, private};
+use crate::files::{SeatLoans, Store, StoredPermit, own_slot, private};
 use crate::identity::Identity;
 use crate::machine::{Grade, Machine};
 use crate::net::Transport;
@@ -44,11 +44,7 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
             .check(token.allowance.dates, &token.allowance.signed.display)
             .err()
     };
-    let uncovered_loan = kept
-        .loan
-        .take_if(|loan| cover(&loan.token).is_some())
-        .map(|loan| loan.token);
-    let uncovered = kept.token.take_if(|token| cover(token).is_some()).or(uncovered_loan);
+    let uncovered = take_uncovered(&mut kept, |token| cover(token).is_some());
     let has_loan = kept.loan.as_ref().is_some_and(|loan| loan.token.life_left(&now) > 0.0);
     let is_given = identity.source == KeySource::Given;
     let system_file = settings.key_file().filter(|_| is_given).cloned();
@@ -68,9 +64,10 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
         .filter(|_| identity.source == KeySource::Trial)
         .cloned();
     let has_spare_loan = loans.as_mut().filter(|_| !is_next).is_some_and(|loans| {
-        loans.find_spare(&clock, |token| cover(token).is_none());
-        loans.spare.is_some()
+        loans.find_spares(&clock, |token| cover(token).is_none());
+        !loans.spares.is_empty()
     });
+    pace.wait = if has_spare_loan { 0.0 } else { pace.wait };
     if spare.is_some() || has_spare_loan || fallback.is_some() || identity.has_mistyped_key() {
         pace.acquire_timeout = pace.acquire_timeout.min(SPARE_AFTER_SECONDS);
     }
@@ -127,6 +124,13 @@ pub(crate) fn prepare(settings: &Settings) -> Result<(Engine, Kept), Error> {
         shared: Arc::new(Shared::new(clock, store, instance)),
     };
     Ok((engine, kept))
+}
+
+/// Removes the stored token and the loan if they do not cover this build, and returns one of them.
+fn take_uncovered(kept: &mut Kept, is_uncovered: impl Fn(&Token) -> bool) -> Option<Token> {
+    let loan = kept.loan.take_if(|loan| is_uncovered(&loan.token));
+    let token = kept.token.take_if(|token| is_uncovered(token));
+    token.or(loan.map(|loan| loan.token))
 }
 
 fn warn_of_settings(settings: &Settings, transport: &Transport) {
@@ -258,12 +262,7 @@ fn read_sessions(settings: &Settings, identity: &Identity) -> (Store, Option<Sea
         store.adopt(&former);
     }
     let record = store.load(verifier, &clock);
-    let mut loans = directory.map(|directory| {
-        let mut files = LoanFiles::find(&directory, license, verifier);
-        // Without an entered key, the loans of all keys are used.
-        files.key.take_if(|_| identity.source == KeySource::Trial);
-        SeatLoans::new(files, named.clone())
-    });
+    let mut loans = directory.map(|directory| SeatLoans::new(identity.loans(&directory), named.clone()));
     // After a crash, the next process takes over the session and the instance name, so that it gets the same seat.
     let crashed = record.as_ref().filter(|_| is_owner);
     let instance = Some(license.instance.clone())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 from typing import Optional
 
@@ -16,7 +17,7 @@ from ._loans import NO_DIRECTORY, Loans, send_return_code
 from ._machine import identify
 from ._product_file import read_scope
 from ._root_file import Root, read_roots
-from ._settings import Urls, find_key, read_license, read_servers, read_state_dir, unless_trial
+from ._settings import Urls, find_key, given_key, read_license, read_servers, read_state_dir, unless_trial
 from ._tls import Authorities
 from ._variables import argument
 
@@ -45,9 +46,10 @@ class Borrowing(Loans):
         env, license_key = scope.env, license_key if all_accounts else unless_trial(license_key, scope)
         with scope.renaming():
             directory = read_state_dir(state_dir, env)
-            if keep_key and find_key(license_key, env) is None:
+            if keep_key and given_key(license_key, scope, directory, keep_key=True) is None:
                 license_key = KeptKey(directory, scope.product, read_roots(scope.root, env)).read()
-            if find_key(license_key, env) is None:
+            is_entered = find_key(license_key, env) is not None
+            if not is_entered:
                 license_key = scope.trial_key
             license_ = read_license(license_key, scope.product, None, env)
             if directory is None:
@@ -58,6 +60,10 @@ class Borrowing(Loans):
         verifier = Verifier(roots, machine.fingerprint.value, license_.product, machine.parts)
         super().__init__(scope, license_, machine, verifier, directory, clock or SystemClock())
         self._is_for_all_accounts = all_accounts
+        if not is_entered:
+            self._files.key = None
+        # On an instance, `send` finds the servers in its product file.
+        self.send = functools.partial(Borrowing.send, product_file=product_file)  # type: ignore[method-assign]
 
     @staticmethod
     def send(

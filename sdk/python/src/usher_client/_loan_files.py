@@ -61,8 +61,8 @@ class LoanFiles:
         self.prefix = key_prefix
         self.key = key
         """The hash of the key whose loans are used. With None, all are."""
-        self.spare: Optional[HeldLoan] = None
-        """The result of `find_spare`."""
+        self.spares: List[HeldLoan] = []
+        """The result of `find_spares`."""
         self._directory = directory
         self._scope = (key_prefix, hardware_id, "loan")
         self._path = directory / f"loans-{StateName(*self._scope, '').stem}.json"
@@ -142,25 +142,27 @@ class LoanFiles:
         """Return whether a loan is only a spare."""
         return self.key is not None and self.key_of(loan) not in (None, self.key)
 
-    def _valid(self, verifier: Verifier, clock: Clock) -> List[HeldLoan]:
+    def valid(self, verifier: Verifier, clock: Clock) -> List[HeldLoan]:
+        """Return the loans that have not ended, of any key. An unreadable file counts as no loan."""
         with contextlib.suppress(ConfigurationError):
             return [loan for loan in self.held(verifier, clock) if loan.seconds_left(clock.now()) > 0]
         return []
 
-    def find_spare(self, verifier: Verifier, clock: Clock, use: Use, released: Optional[date]) -> None:
-        """Set `spare` to a loan of another key that could start the application."""
-        others = filter(self.is_of_other_key, self._valid(verifier, clock))
-        fitting = (it for it in others if it.allowance.claims.covers_use(use) and it.allowance.claims.covers(released))
-        self.spare = next(fitting, None)
+    def find_spares(self, verifier: Verifier, clock: Clock, use: Use, released: Optional[date]) -> None:
+        """Set `spares` to the loans of other keys that could start the application."""
+        others = filter(self.is_of_other_key, self.valid(verifier, clock))
+        self.spares = [
+            it for it in others if it.allowance.claims.covers_use(use) and it.allowance.claims.covers(released)
+        ]
 
     def take_spare(self) -> Optional[HeldLoan]:
-        """Return `spare` once, locked as in `latest`."""
-        loan, self.spare = self.spare, None
-        return loan if loan and (not loan.allowance.claims.sum or self._claim(loan.code)) else None
+        """Return the first of `spares` that is free, locked as in `latest`. A later call returns None."""
+        spares, self.spares = self.spares, []
+        return next((loan for loan in spares if not loan.allowance.claims.sum or self._claim(loan.code)), None)
 
     def require_none(self, verifier: Verifier, clock: Clock) -> None:
         """Raise an error if the machine has a valid loan."""
-        for loan in self._valid(verifier, clock):
+        for loan in self.valid(verifier, clock):
             words = f"This computer has a borrowed seat until {minute(loan.allowance.claims.exp)}. Return it first."
             raise ConfigurationError(words)._for_user(words, "retry")
 

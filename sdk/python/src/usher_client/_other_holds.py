@@ -15,6 +15,7 @@ from ._allowance import BORROWED
 from ._clock import Clock
 from ._files import BROKEN, make_directory, read_private, replace_private
 from ._fingerprint import Grade
+from ._loan_files import LoanFiles
 from ._log import log
 from ._network import importing
 from ._settings import Settings
@@ -90,22 +91,23 @@ class OtherHolds:
             if new != old:
                 _write(directory / f"{own}.json", new)
         if records:
-            self._report(records, kept)
+            self._report(records, kept, directory.parent)
 
-    def _report(self, records: Dict[str, _Record], kept: Optional[str]) -> None:
+    def _report(self, records: Dict[str, _Record], kept: Optional[str], state_dir: Path) -> None:
         with importing:
             from ._meters.leftovers import report_leftovers
 
         settings, now = self._settings, self._clock.now()
         deadline = time.monotonic() + min(_REPORT_SECONDS, settings.timeout)
+        loans = LoanFiles.find(state_dir, settings.license, settings.fingerprint.value)
+        lent = {loan.allowance.claims.lic for loan in loans.valid(settings.verifier, self._clock)}
         for license_id, record in records.items():
             held = settings.permit_files().of_license(license_id)
             can_start = now.wall < record.grace_until or (held is not None and held.seconds_left(now) > 0)
             is_replaced = record.is_kept and kept not in (None, license_id)
             permit, left = None if held is None else held.permit, deadline - time.monotonic()
-            report_leftovers(
-                settings, license_id, permit, now.boot_id, left, keeps_offline=can_start and not is_replaced
-            )
+            keeps_offline = license_id in lent or (can_start and not is_replaced)
+            report_leftovers(settings, license_id, permit, now.boot_id, left, keeps_offline=keeps_offline)
 
 
 def _read(directory: Path) -> Dict[str, _Record]:

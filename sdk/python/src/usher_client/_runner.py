@@ -99,9 +99,8 @@ class Runner(Engine):
             self._refreshes.pop(0).set_result(error)
 
     def _loop(self) -> None:
-        has_loan = self._kept.loan is not None and self._kept.loan.seconds_left(self._clock.now()) > 0
         try:
-            if has_loan or not self._checks.resume():
+            if not self._resume_permit():
                 self._hold_session()
         except UsherError as error:
             if self.started.done():
@@ -117,6 +116,17 @@ class Runner(Engine):
             self._checks.standing, self._checks.is_floating_now = None, False
             self._store.reopen()
             self._hold_session()
+
+    def _resume_permit(self) -> bool:
+        """Return False if the start needs a session or a loan."""
+        if self._kept.loan is not None and self._kept.loan.seconds_left(self._clock.now()) > 0:
+            return False
+        try:
+            return self._checks.resume()
+        except UsherError as error:
+            if self._keys.is_explicit or not self._take_spare_loan(unusable(error)):
+                raise
+            return False
 
     def _hold_permit(self, first: Standing) -> None:
         checks, self._instead = self._checks, None
@@ -294,7 +304,7 @@ class Runner(Engine):
         return self.protocol.answered(call, sent, self._clock.now(), outcome)
 
     def _has_spare(self) -> bool:
-        return self._checks.has_spare or bool(self._loans and self._loans.spare)
+        return self._checks.has_spare or bool(self._loans and self._loans.spares)
 
     def _until_release(self) -> bool:
         """Called just before a poll or a heartbeat is sent. From then on, a release interrupts it."""
@@ -367,7 +377,8 @@ class Runner(Engine):
             if not self._keys.is_explicit and self._checks.resume_other(unusable(error)):
                 return
             # The loan itself may fill the license, if this key has replaced its key.
-            if (not self._keys.is_explicit or isinstance(error, LimitReached)) and self._resume_loan(unusable(error)):
+            is_full = isinstance(error, LimitReached) and not error.machines
+            if (is_full or not self._keys.is_explicit) and self._resume_loan(unusable(error)):
                 return
         else:
             is_mistyped = _pasted.is_mistyped_key(self._keys.entered or "")
@@ -380,14 +391,19 @@ class Runner(Engine):
                 error = mistyped_key(ConfigurationError(f"The license key has a mistyped character. {error.message}"))
         self.started.set_exception(error)
 
-    def _resume_loan(self, why: str) -> bool:
-        """Start from the loan of another key, if there is one. `why` says what is wrong with the entered key."""
+    def _take_spare_loan(self, why: str) -> bool:
+        """Choose the loan of another key for the start, if there is one. `why` says what is wrong with this key."""
         loan = self._loans.take_spare() if self._loans else None
         if loan is not None:
             log.warning("The license key %s. The borrowed seat of this computer is used", why)
             self._kept = Kept(loan=loan)
-            self._perform(self.protocol.start(self._clock.now(), self._kept))
         return loan is not None
+
+    def _resume_loan(self, why: str) -> bool:
+        """After a failed acquire, start again with a spare loan. Return whether there is one."""
+        if has_loan := self._take_spare_loan(why):
+            self._perform(self.protocol.start(self._clock.now(), self._kept))
+        return has_loan
 
     def _log_change(self, change: StateChange) -> None:
         reason = f": {change.reason}" if change.reason else ""

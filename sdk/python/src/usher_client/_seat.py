@@ -23,6 +23,7 @@ from ._engine import Engine, new_request_id
 from ._errors import ConfigurationError, SeatLost, UsherError
 from ._exchange import Exchange, Identity
 from ._futures import result_of
+from ._keys import Choice
 from ._loan_files import LoanFiles
 from ._log import log, redacted
 from ._messages import Ending, Kept
@@ -63,12 +64,12 @@ _FILES_STAY = (
 )
 
 
-def _loans_of(settings: Settings) -> Optional[LoanFiles]:
-    """Return the machine's loans. Without an entered key, those of all keys are used."""
+def _loans_of(settings: Settings, choice: Choice) -> Optional[LoanFiles]:
+    """Return the machine's loans. A start that uses no entered key uses those of all keys."""
     if settings.state_dir is None:
         return None
     loans = LoanFiles.find(settings.state_dir, settings.license, settings.fingerprint.value)
-    if settings.keys.entered is None:
+    if choice.key is None or choice.key != settings.keys.entered:
         loans.key = None
     return loans
 
@@ -207,7 +208,7 @@ class _Seat(Terms):
         if choice.fallback is not None or not (paid or (keys.is_kept and keys.kept.has_any())):
             return False
         with settings.scope.renaming(), log.collecting(self._warnings):
-            if not paid and (loans := _loans_of(settings)):
+            if loans := _loans_of(settings, choice):
                 loans.require_none(settings.verifier, self._clock)
             for held in paid:
                 self._end_activation(settings, held.permit)
@@ -332,11 +333,13 @@ class _Seat(Terms):
         )
         pace = Pace(len(settings.servers), settings.timeout, settings.acquire_timeout, settings.wait)
         has_spare = any(held.can_start(now, settings.released) for held in choice.others)
-        loans = _loans_of(settings)
+        loans = _loans_of(settings, choice)
         loan = loans.latest(verifier, self._clock, settings.use) if loans else None
         if loans and not settings.keys.is_next:
-            loans.find_spare(verifier, self._clock, settings.use, settings.released)
-        if has_spare or (loans and loans.spare) or choice.fallback or _pasted.is_mistyped_key(settings.license.key):
+            loans.find_spares(verifier, self._clock, settings.use, settings.released)
+        if loans and loans.spares:
+            has_spare, pace = True, replace(pace, wait=0.0)
+        if has_spare or choice.fallback or _pasted.is_mistyped_key(settings.license.key):
             pace = replace(pace, acquire_timeout=min(pace.acquire_timeout, PASS_OVER_SECONDS))
         # A token whose units add up (the claim `sum`) may be used only by the process that owns the state file.
         claims = record.allowance.claims if record else None

@@ -174,7 +174,8 @@ impl LoanFiles {
         (self.key.as_ref()).is_some_and(|own| self.key_of(loan).is_some_and(|key| key != *own))
     }
 
-    fn valid(&self, clock: &Clock) -> impl Iterator<Item = HeldLoan> {
+    /// The loans that have not ended, of any key.
+    pub(crate) fn valid(&self, clock: &Clock) -> impl Iterator<Item = HeldLoan> {
         (self.recent(clock).into_iter()).filter(|loan| loan.token.life_left(&clock.now()) > 0.0)
     }
 
@@ -224,8 +225,8 @@ pub(crate) struct SeatLoans {
     pub(crate) has_unusable: bool,
     /// The error text about the first valid loan that does not cover the requested units.
     pub(crate) other_loan: Option<String>,
-    /// The result of `find_spare`.
-    pub(crate) spare: Option<HeldLoan>,
+    /// The result of `find_spares`.
+    pub(crate) spares: Vec<HeldLoan>,
 }
 
 impl SeatLoans {
@@ -236,22 +237,23 @@ impl SeatLoans {
             user: None,
             has_unusable: false,
             other_loan: None,
-            spare: None,
+            spares: Vec::new(),
         }
     }
 
-    /// Sets `spare` to a loan of another key that could start the application.
-    pub(crate) fn find_spare(&mut self, clock: &Clock, covers_build: impl Fn(&Token) -> bool) {
-        self.spare = self.files.valid(clock).find(|loan| {
+    /// Sets `spares` to the loans of other keys that could start the application.
+    pub(crate) fn find_spares(&mut self, clock: &Clock, covers_build: impl Fn(&Token) -> bool) {
+        let is_spare = |loan: &HeldLoan| {
             let covers_use = usage::covers(&loan.token.allowance.usage, &self.named);
             covers_use && covers_build(&loan.token) && self.files.is_of_other_key(loan)
-        });
+        };
+        self.spares = self.files.valid(clock).filter(is_spare).collect();
     }
 
-    /// Returns `spare` once, locked as in `latest`.
+    /// Returns the first of `spares` that is free, locked as in `latest`. A later call returns `None`.
     pub(crate) fn take_spare(&mut self) -> Option<HeldLoan> {
-        let spare = self.spare.take();
-        spare.filter(|loan| !loan.token.allowance.usage.adds_up || self.claim(&loan.code))
+        let mut spares = std::mem::take(&mut self.spares).into_iter();
+        spares.find(|loan| !loan.token.allowance.usage.adds_up || self.claim(&loan.code))
     }
 
     /// Returns the usable loan that ends last. A loan whose units add up is locked, so no other process gets it until

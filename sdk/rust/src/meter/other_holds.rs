@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use super::leftovers::Leftovers;
 use crate::allowance::{BORROWED, Verifier};
 use crate::clock::seconds;
-use crate::files::{MeteredLicense, MeteredLicenses};
+use crate::files::{LoanFiles, MeteredLicense, MeteredLicenses};
 use crate::protocol::{Phase, SignedTerms, Standing};
 use crate::settings::Settings;
 use crate::system;
@@ -105,12 +105,23 @@ impl OtherHolds {
         }
     }
 
+    /// The licenses of which the machine has a valid loan.
+    fn lent(&self) -> Option<Vec<String>> {
+        let (settings, clock) = (&self.settings, self.settings.clock());
+        let files = LoanFiles::find(&settings.state_dir()?, &settings.license().ok()?.0, &self.verifier);
+        let licenses = files
+            .valid(&clock)
+            .map(|loan| loan.token.allowance.claims.license.to_string());
+        Some(licenses.collect())
+    }
+
     fn report(&self, records: &BTreeMap<String, MeteredLicense>, kept: Option<&str>) {
         let (settings, deadline) = (&self.settings, Instant::now() + self.within);
         let (Ok(mut transport), Some(files)) = (settings.transport(), settings.permit_files(&self.verifier)) else {
             return;
         };
         let (permits, now) = (files.all(), settings.clock().now());
+        let lent = self.lent().unwrap_or_default();
         for (license, record) in records {
             let mut all = permits.iter().map(|stored| &stored.held);
             let held = all.find(|held| held.permit.claims.license.as_str() == license);
@@ -119,7 +130,7 @@ impl OtherHolds {
             let leftovers = Leftovers {
                 license,
                 permit: held.map(|held| &*held.permit),
-                keeps_offline: can_start && !is_replaced,
+                keeps_offline: lent.contains(license) || (can_start && !is_replaced),
                 deadline,
             };
             leftovers.report(settings, &mut transport, &self.verifier.hardware_id);
