@@ -117,13 +117,8 @@ impl LoanFiles {
 
     /// Replaces the codes, and deletes the tokens that are no longer held. A new loan belongs to `key`.
     pub(crate) fn set_codes(&self, codes: &Codes) -> Result<(), Error> {
-        let (
-            CodesFile {
-                codes: before,
-                mut keys,
-            },
-            path,
-        ) = (self.read()?, self.path());
+        let (stored, path) = (self.read()?, self.path());
+        let (before, mut keys) = (stored.codes, stored.keys);
         keys.retain(|code, _| codes.held.contains(code));
         let added = codes.held.iter().filter(|code| !before.held.contains(code));
         keys.extend(added.filter_map(|code| Some((code.clone(), self.key.clone()?))));
