@@ -11,34 +11,22 @@ from dataclasses import replace
 from types import TracebackType
 from typing import TYPE_CHECKING, Iterator, List, Optional, Type
 
-from . import _exit, _pasted
+from . import _exit
 from ._activated import ActivatedMachine
 from ._announcer import Announcer, Callback, Callbacks, PositionCallback
 from ._attempts import Attempts
-from ._backoff import chance
 from ._block import Working
-from ._checks import Checks
 from ._clock import Clock, SystemClock
-from ._engine import Engine, new_request_id
+from ._engine import Engine
 from ._errors import ConfigurationError, SeatLost, UsherError
-from ._exchange import Exchange, Identity
 from ._futures import result_of
-from ._keys import Choice
-from ._loan_files import LoanFiles
 from ._log import log, redacted
-from ._messages import Ending, Kept
+from ._messages import Ending
 from ._network import importing
-from ._other_holds import OtherHolds
 from ._permit import Permit
-from ._permit_calls import PermitCalls
-from ._protocol import PASS_OVER_SECONDS, Pace, Protocol
-from ._reactivation import Reactivation
-from ._runner import Runner
-from ._settings import Settings, new_instance
-from ._slots import own_slot
+from ._settings import Settings
+from ._start import assemble, loans_of, open_store, permit_calls
 from ._state import Phase, Standing
-from ._store import Store
-from ._system_files import require_administrator, system_directory
 from ._terms import Terms
 
 if TYPE_CHECKING:
@@ -50,28 +38,10 @@ RELEASE_SECONDS = 5.0
 # How long `check` waits for a server after a sleep.
 WAKE_SECONDS = 5.0
 
-_NO_STATE_DIR = (
-    "This account has no home folder, so nothing is saved: a start without a network will not work. "
-    "Set USHER_STATE_DIR to a directory that it can write to."
-)
-_IGNORED_KEY = (
-    "The trial is used. This application reads its license key from USHER_LICENSE_KEY, and ignores the same variable "
-    "without the prefix."
-)
 _FILES_STAY = (
     "The seat is free, but its files on this computer cannot be changed. Check the free space, and that your folders "
     "can be written."
 )
-
-
-def _loans_of(settings: Settings, choice: Choice) -> Optional[LoanFiles]:
-    """Return the machine's loans. A start that uses no entered key uses those of all keys."""
-    if settings.state_dir is None:
-        return None
-    loans = LoanFiles.find(settings.state_dir, settings.license, settings.fingerprint.value)
-    if choice.key is None or choice.key != settings.keys.entered:
-        loans.key = None
-    return loans
 
 
 class _Seat(Terms):
@@ -185,7 +155,7 @@ class _Seat(Terms):
             key = self._given.with_kept_key().keys.entered
             if key is None:
                 raise self._settings.no_key()
-            return self._permit_calls().machines(key)[0]
+            return permit_calls(self._settings, self._clock).machines(key)[0]
 
     def _deactivate(self) -> bool:
         settings = replace(self._given.with_kept_key(), is_for_all_accounts=False)
@@ -208,7 +178,7 @@ class _Seat(Terms):
         if choice.fallback is not None or not (paid or (keys.is_kept and keys.kept.has_any())):
             return False
         with settings.scope.renaming(), log.collecting(self._warnings):
-            if loans := _loans_of(settings, choice):
+            if loans := loans_of(settings, choice):
                 loans.require_none(settings.verifier, self._clock)
             for held in paid:
                 self._end_activation(settings, held.permit)
@@ -227,16 +197,12 @@ class _Seat(Terms):
             from ._meters.leftovers import report_leftovers
 
         report_leftovers(settings, permit.claims.lic, permit, self._clock.now().boot_id, RELEASE_SECONDS)
-        self._permit_calls().deactivate(permit, settings.keys.entered)
+        permit_calls(self._settings, self._clock).deactivate(permit, settings.keys.entered)
 
     def _stop_deactivated(self) -> None:
         if self._engine is not None:
             self._engine.give_up_holds()
         self._stop(RELEASE_SECONDS)
-
-    def _permit_calls(self) -> PermitCalls:
-        settings = self._settings
-        return PermitCalls(settings.transport(), settings.timeout, settings.verifier, self._clock)
 
     # Starting and stopping the engine.
 
@@ -282,111 +248,12 @@ class _Seat(Terms):
         if not self._settings.keys.is_next:
             self._settings = self._settings.with_kept_key()
         self._settings.machine.remember()
-        store = self._new_store()
+        store = open_store(self._settings, self._clock)
         try:
-            return self._engine_with(store)
+            return assemble(self._settings, store, self._clock, self._announcer(), self._warnings, self._new_meters)
         except BaseException:
             store.close()
             raise
-
-    def _new_store(self) -> Store:
-        settings, hardware_id = self._settings, self._settings.fingerprint.value
-        if not settings.use:
-            name, *former = settings.license.names(hardware_id)
-            return Store(settings.state_dir, name, former)
-
-        def is_useful(store: Store) -> bool:
-            record = store.load(settings.verifier, self._clock)
-            return record is not None and record.allowance.claims.covers_use(settings.use)
-
-        return own_slot(settings.state_dir, lambda number: settings.license.slot(hardware_id, number), is_useful)
-
-    def _engine_with(self, store: Store) -> Engine:
-        settings, hardware_id = self._settings, self._settings.fingerprint.value
-        verifier, choice, now = settings.verifier, settings.choose(self._clock.now()), self._clock.now()
-        if choice.key is None and choice.permit is None:
-            raise settings.no_key()
-        if choice.is_for_all_accounts:
-            require_administrator(system_directory(settings.scope.env))
-        # Warn only for a start with the trial key. Any other start either reports this reason in its error, or
-        # activates the computer again.
-        why = settings.why_not_activated() if choice.key == settings.keys.trial else ""
-        if why:
-            log.warning("%s", why)
-        if settings.scope.has_ignored_key and choice.key is not None and choice.key == settings.keys.trial:
-            log.warning(_IGNORED_KEY)
-        if settings.keys.note and choice.key == settings.keys.entered and not settings.keys.is_given:
-            log.warning("%s", settings.keys.note)
-        if settings.state_dir is None:
-            log.warning(_NO_STATE_DIR)
-        store.computer = settings.machine.hardware_hash if settings.machine.parts.is_chosen else None
-        owner = store.own()
-        record = store.load(verifier, self._clock)
-        # After a crash, the next process uses the instance name of the crashed one, so that it gets the same seat.
-        instance = settings.instance or (record.instance if owner and record else new_instance())
-        facts = settings.client_facts(instance)
-        is_for_all = choice.is_for_all_accounts or (choice.permit is not None and choice.permit.permit.claims.all)
-        asked = "true" if choice.is_for_all_accounts else "keep"
-        headers = {**settings.headers, **({"Usher-All-Accounts": asked} if is_for_all else {})}
-        identity = Identity(
-            choice.key or settings.license.key, hardware_id, settings.user_token, facts, headers, settings.use
-        )
-        pace = Pace(len(settings.servers), settings.timeout, settings.acquire_timeout, settings.wait)
-        has_spare = any(held.can_start(now, settings.released) for held in choice.others)
-        loans = _loans_of(settings, choice)
-        loan = loans.latest(verifier, self._clock, settings.use) if loans else None
-        if loans and not settings.keys.is_next:
-            loans.find_spares(verifier, self._clock, settings.use, settings.released)
-        if loans and loans.spares:
-            has_spare, pace = True, replace(pace, wait=0.0)
-        if has_spare or choice.fallback or _pasted.is_mistyped_key(settings.license.key):
-            pace = replace(pace, acquire_timeout=min(pace.acquire_timeout, PASS_OVER_SECONDS))
-        # A token whose units add up (the claim `sum`) may be used only by the process that owns the state file.
-        claims = record.allowance.claims if record else None
-        usable = record if claims and claims.covers_use(settings.use) and (owner or not claims.sum) else None
-        kept = Kept(
-            usable.allowance if usable else None,
-            usable.high_water_mark if usable else None,
-            record.allowance.session_id if record and owner and not record.is_kept else None,
-            loan,
-            store.why_empty(),
-            has_unusable=usable is not record or (loans is not None and loans.has_unusable),
-            other_loan=None if loans is None else loans.other_loan,
-        )
-        transport = settings.transport()
-        files, calls = settings.permit_files(), self._permit_calls()
-        headers = {name: value for name, value in identity.headers.items() if name != "Usher-Replace"}
-        again = Exchange(transport, replace(identity, headers=headers), verifier, self._clock)
-        reactivation = Reactivation(again, settings.timeout, self._clock, new_request_id)
-        return Runner(
-            Protocol(pace, chance=chance(), new_id=new_request_id),
-            Exchange(transport, identity, verifier, self._clock),
-            store,
-            self._clock,
-            self._announcer(),
-            kept.covering(settings.released),
-            instance,
-            loans,
-            verifier,
-            Checks(
-                choice,
-                settings.keys,
-                settings.released,
-                verifier.parts,
-                files,
-                calls,
-                reactivation,
-                facts,
-                self._clock,
-                chance(),
-            ),
-            settings.keys,
-            settings.use,
-            self._warnings,
-            settings.scope.renamed,
-            self._new_meters,
-            OtherHolds(settings, self._clock),
-        )
 
     def _announcer(self) -> Announcer:
         return Announcer(self._callbacks)

@@ -2,13 +2,15 @@
 //!
 //! Other threads read what that thread publishes in [`Shared`], and request a release there.
 
+mod fallback;
+
 use std::collections::VecDeque;
 use std::net::TcpStream;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use crate::clock::Reading;
-use crate::error::{Error, ErrorKind};
+use crate::error::Error;
 use crate::exchange::{Exchange, Reply};
 use crate::files::SeatLoans;
 use crate::permit::{Held, HeldPermit, Keeper, NotStarted};
@@ -16,7 +18,6 @@ use crate::progress::{Progress, Shared, StateFile};
 use crate::protocol::{
     Action, Call, Deleted, Ending, HeldLoan, Kept, Phase, Protocol, SignedTerms, State, StateChange,
 };
-use crate::settings::KeySource;
 use crate::start_context::Start;
 use crate::warnings::warning;
 
@@ -211,67 +212,6 @@ impl Engine {
                 .after(self.protocol.announced(), &now)
                 .into(),
         ))
-    }
-
-    /// Handles a failed first acquire: starts from a spare permit or loan, or returns the error.
-    fn failed(&mut self, error: Error) -> Result<Next, Error> {
-        if self.is_moving {
-            return Err(error);
-        }
-        if let Some(error) = self.why_not_paid.take() {
-            return self.finish(Err(error));
-        }
-        let (is_refused, is_mistyped) = (error.is_refusal(), self.start.has_mistyped_key);
-        let is_final = is_refused && self.start.is_explicit();
-        let why = match (is_refused, is_mistyped) {
-            (true, _) => &unusable(&error),
-            (_, true) => "has a typing error",
-            _ => "could not be checked, because no server answered",
-        };
-        if !is_final && let Some(next) = self.resume_spare(why) {
-            return Ok(next);
-        }
-        // The loan itself may fill the license, if this key has replaced its key.
-        let may_use_loan = !is_final || (error.kind() == ErrorKind::LimitReached && error.machines().is_empty());
-        if may_use_loan && let Some(next) = self.resume_loan(why) {
-            return Ok(next);
-        }
-        let mistyped = (is_mistyped && self.start.source == KeySource::Given).then(|| {
-            Error::configuration(format!("The license key has a mistyped character. {}", error.message()))
-                .mistyped_key()
-        });
-        let cause = self.start.uncovered.clone().or(mistyped).filter(|_| !is_refused);
-        self.finish(Err(cause.unwrap_or(error)))
-    }
-
-    /// Starts from the permit of another key, if there is one. `why` says what is wrong with this key.
-    fn resume_spare(&mut self, why: &str) -> Option<Next> {
-        let spare = self.start.spare.take()?;
-        let place = self
-            .start
-            .system_file
-            .as_ref()
-            .map(|file| format!(" in {}", file.display()));
-        warning!(
-            "The license key{} {why}. The earlier activation of this computer is used",
-            place.unwrap_or_default()
-        );
-        // Do not store the entered key, because no server has confirmed it.
-        self.start.kept_key = None;
-        Some(Next::Permit(
-            Keeper::resumed(&spare, &self.start, &self.exchange).into(),
-        ))
-    }
-
-    /// Like `resume_spare`, with the loan of another key.
-    fn resume_loan(&mut self, why: &str) -> Option<Next> {
-        let loan = Some(self.loans.as_mut()?.take_spare()?);
-        warning!("The license key {why}. The borrowed seat of this computer is used");
-        self.start.kept_key = None;
-        Some(Next::Session(Box::new(Kept {
-            loan,
-            ..Kept::default()
-        })))
     }
 
     fn hold_permit(&mut self, keeper: Keeper) -> Next {
