@@ -67,7 +67,7 @@ final class Studio {
           System.out.printf("Trial: %d days left.%n", seat.daysLeft().orElse(0));
         } else {
           var seats = about.seats().orElse(0);
-          var inUse = ", %d of %s in use".formatted(about.seatsInUse().orElse(0), seats < 1e7 ? seats : "unlimited");
+          var inUse = ", " + about.seatsInUse().orElse(0) + " of " + (seats < 1e7 ? seats : "unlimited") + " in use";
           System.out.printf("Licensed to %s: %s%s.%n", about.licensee().orElse("you"), about.planName().orElse(""),
               seats > 0 ? inUse : "");
         }
