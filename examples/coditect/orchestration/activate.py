@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from usher_client import LicenseInfo, LicenseNotStarted, LimitReached, UserRequired, UsherError
+from usher_client import LicenseNotStarted, LimitReached, UserRequired, UsherError
 
 from . import license_settings, product, seat_words, settings
 from .doctor import diagnosis
@@ -18,10 +18,6 @@ from .seat_keeper import RELEASE_SECONDS, SeatKeeper, prepare
 from .terminal.ink import fitted
 
 _KEY, _URL, _ROOT = "CODITECT_LICENSE_KEY", "CODITECT_LICENSE_API_URL", "CODITECT_LICENSE_ROOT"
-_OTHER_LOAN = (
-    "This computer has a borrowed seat of another license, and uses it until the loan ends. "
-    "To use the new key now, start CODITECT and type /borrow off."
-)
 
 
 def activate(key: str, url: str, root: str) -> int:
@@ -39,7 +35,7 @@ def activate(key: str, url: str, root: str) -> int:
     elif root:
         sys.stderr.write("--root is ignored: this package contains the vendor's root.\n")
     try:
-        entered = _try(values)
+        _try(values)
     except UsherError as error:
         # These refusals show that the server knows the key, but not that it is a key of this product.
         stores = isinstance(error, LicenseNotStarted | LimitReached | UserRequired) and not _has_working_key()
@@ -58,21 +54,17 @@ def activate(key: str, url: str, root: str) -> int:
     # This stores a token, so that the first start can be offline if the plan allows it.
     seat = SeatKeeper(os.environ)
     seat.ask_again()
-    used = None if seat.seat is None else seat.seat.license
-    is_other = used is not None and entered is not None and used.id != entered.id
-    _say(_OTHER_LOAN if is_other else seat.sentence())
+    _say(seat.sentence())
     seat.release()
-    return 1 if is_other else 0
+    return 0
 
 
-def _try(values: dict[str, str]) -> LicenseInfo | None:
+def _try(values: dict[str, str]) -> None:
     """Acquire and release a seat in an empty state folder: no stored token helps, and none is deleted."""
     with_values = partial(prepare, os.environ, key=values[_KEY], url=values[_URL], root=values.get(_ROOT))
     with TemporaryDirectory() as empty:
         seat = with_values(hardware_id=with_values().hardware_id, state_dir=empty).acquire()
-        terms = seat.license
         seat.release(RELEASE_SECONDS)
-    return terms
 
 
 def _has_working_key() -> bool:

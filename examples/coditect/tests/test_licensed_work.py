@@ -206,16 +206,13 @@ def test_returning_a_loan_that_the_server_has_lost_takes_a_seat(
         assert one.work.give_back() == "No seat is borrowed."
 
 
-def test_a_key_of_another_license_names_the_loan_that_is_used_first(user: User, running: Nodes, project: Path) -> None:
+def test_a_key_of_another_license_is_used_during_a_loan(user: User, running: Nodes, project: Path) -> None:
     old, new = user.buys("lent", entitlements={"usher.borrow_days": 7}), user.buys("bought")
     running.cluster.command("license", "rules", "self-borrow", old["id"], 1)
     with StandIn([]) as model:
         one = user.starts(old, model)
         one.work.borrow("3")
 
-        def activate(key: str) -> tuple[int, bool, bool]:
-            done = run(project, {"CODITECT_LICENSE_KEY": key}, "activate", key)
-            return done.returncode, "Licensed" in done.stdout, "/borrow off" in done.stdout
-
-        assert activate(old["license_key"]) == (0, True, False)
-        assert activate(new["license_key"]) == (1, False, True)
+        for sold, plan in ((old, "lent"), (new, "bought")):
+            done = run(project, {"CODITECT_LICENSE_KEY": sold["license_key"]}, "activate", sold["license_key"])
+            assert (done.returncode, f"Licensed: {plan}." in done.stdout) == (0, True), done.stdout
