@@ -64,7 +64,7 @@ VOLATILE = {
     *("beat_at", "last_beat_at", "last_heartbeat_at", "last_seen_at", "last_used_at", "used_at", "server_time"),
     *("expires_at", "expires_in_seconds", "grace_until", "seconds_left", "invited_until", "drops_from"),
     *("ended", "ended_at", "end", "state", "version", "seats", "in_use", "ghosts", "live_sessions", "logins"),
-    *("links_to", "alert", "explanation", "sessions_from"),
+    *("links_to", "alert", "explanation", "sessions_from", "seen_at"),
 }
 
 # The commands whose `reason` an operator typed. The server generates all other reasons when a record is read.
